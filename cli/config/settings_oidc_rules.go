@@ -15,6 +15,7 @@ type OIDCRules struct {
 	InviteOnly     bool
 	Scopes         []string      // besides openid, profile and email
 	RefreshEvery   time.Duration // zero: the rules apply only at a sign-in
+	Only           bool          // passwords sign nobody in
 }
 
 // OIDCClaim is a value that a claim must be or contain.
@@ -24,6 +25,9 @@ type OIDCClaim struct{ Name, Value string }
 func (r *OIDCRules) Restricted() bool { return len(r.Domains) > 0 || len(r.Claims) > 0 || r.InviteOnly }
 
 func (r *OIDCRules) finish(issuer string) error {
+	if issuer == "" && r.Only {
+		return errors.New("--oidc-only requires --oidc-issuer")
+	}
 	if issuer == "" && r.RefreshEvery > 0 {
 		return errors.New("--oidc-refresh-every requires --oidc-issuer")
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 )
@@ -41,6 +42,9 @@ func (n *node) openProvider(e *core.Engine, c config.OIDC, rules config.OIDCRule
 	}
 	if !rules.Restricted() {
 		log.Warn("everybody who can sign in at the identity provider gets an account: set --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only", "issuer", c.Issuer)
+	}
+	if rules.Only {
+		accounts.RequireProvider(e)
 	}
 	p := oidc.New(oidc.Config{
 		Issuer: c.Issuer, ClientID: c.ClientID, ClientSecret: c.ClientSecret, UsernameClaim: c.UsernameClaim,

@@ -12,6 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 )
 
@@ -62,10 +63,11 @@ func (s *server) mountProvider() {
 func (s *server) describeProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerPath
 	var about struct {
-		Name string `json:"name"` // empty: there is none
+		Name string `json:"name"`           // empty: there is none
+		Only bool   `json:"only,omitempty"` // passwords are refused
 	}
 	if s.Provider != nil {
-		about.Name = s.Provider.Name()
+		about.Name, about.Only = s.Provider.Name(), accounts.ProviderRequired(s.core)
 	}
 	writeJSON(w, r, http.StatusOK, jsonType, encode(about))
 }

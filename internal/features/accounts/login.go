@@ -25,6 +25,9 @@ type Registering struct {
 func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, string, core.Receipt, error) {
 	r.Username, r.DisplayName = nameAsTyped(r.Username, r.DisplayName)
 	invite, err := invites.Admission(ctx, e, r.Invite)
+	if ProviderRequired(e) {
+		err = errProviderOnly
+	}
 	if err == nil {
 		err = core.FirstError(core.CheckUsername(r.Username), checkPassword(r.Password),
 			checkDisplayName(r.DisplayName))
@@ -82,6 +85,9 @@ var errPassword = &core.Error{Code: core.CodeUnauthorized, Message: "the usernam
 // Login checks a password and signs the user in. agent is the program that signs in (see
 // SignIn). The error does not reveal whether the user exists.
 func Login(ctx context.Context, e *core.Engine, username, password, agent string) (core.User, string, error) {
+	if ProviderRequired(e) {
+		return core.User{}, "", errProviderOnly
+	}
 	token := e.TokenID() // made before the password is checked, so that a later change of the password ends the token
 	id, err := e.Store().UserNamed(core.NormalName(username))
 	if err != nil && !errors.Is(err, core.ErrNotFound) {
@@ -150,7 +156,7 @@ func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c Profile
 	var checked core.ID
 	var session core.Claims
 	if c.DisplayName != nil {
-		err = checkDisplayName(*c.DisplayName)
+		err = core.FirstError(checkDisplayName(*c.DisplayName), CheckRule(e.Store(), who.User, RuleChooseName))
 		if e.AppMode() && e.Restricted(who) {
 			err = errBackendName
 		}

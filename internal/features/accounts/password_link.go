@@ -47,6 +47,8 @@ func signLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Du
 		err = errBot
 	case lifetime < 0 || lifetime > maxLinkLifetime:
 		err = core.InvalidField("expires_in_s", "malformed", "a link for a new password can be valid for at most 30 days")
+	default:
+		err = checkLinkSource(e, who.User, address)
 	}
 	if err != nil {
 		return "", 0, err
@@ -136,7 +138,7 @@ func checkLink(e *core.Engine, in interface {
 	core.Secrets
 	core.Reader
 }, c core.Claims) error {
-	if err := core.FirstError(checkLinkAddress(in, c), checkProvider(in, c.User)); err != nil {
+	if err := core.FirstError(checkLinkAddress(in, c), checkProvider(in, c.User), checkLinkSource(e, c.By, c.File)); err != nil {
 		return err
 	}
 	if !c.By.IsZero() {

@@ -44,7 +44,7 @@ func mailLink(ctx context.Context, e *core.Engine, who *core.Identity, user core
 func RequestReset(e *core.Engine, typed string) error {
 	address, err1 := email.Parse(typed)
 	m, err2 := email.MailerOf(e)
-	if err := core.FirstError(err1, err2); err != nil {
+	if err := core.FirstError(err1, err2, checkLinkSource(e, core.ID{}, typed)); err != nil {
 		return err
 	}
 	m.Later(func(context.Context) error {

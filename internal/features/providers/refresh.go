@@ -140,5 +140,5 @@ func (s *providedSignIn) recheck(b *core.Batch) error {
 	if err := s.followClaims(b, atRefresh); err != nil || s.refused != nil {
 		return err
 	}
-	return cmp.Or(s.keepAddress(b), s.applyRole(b))
+	return cmp.Or(s.keepAddress(b), s.applyRole(b), s.applyName(b))
 }

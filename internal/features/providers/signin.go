@@ -15,7 +15,7 @@ import (
 )
 
 // ProvidedUser is a person whom an identity provider has signed in. Issuer and Subject name the
-// account (see links.go). Username and DisplayName are only for a new one.
+// account (see links.go). Username is only for a new one, and so is DisplayName if the person may choose theirs.
 type ProvidedUser struct {
 	Issuer, Subject string
 	Username        string // any text: other characters than those of usernames are replaced
@@ -153,7 +153,7 @@ func (s *providedSignIn) prepare(b *core.Batch) error {
 	if err := link(b, s.user, s.Issuer, s.Subject); err != nil {
 		return err
 	}
-	if err := s.applyRole(b); err != nil {
+	if err := core.FirstError(s.applyRole(b), s.applyName(b)); err != nil {
 		return err
 	}
 	if s.session, err = accounts.NewSession(s.e, b.Tx, s.user, providedToken(b.Stamp(), s.Issuer, s.Session)); err != nil {
@@ -251,57 +251,14 @@ func (s *providedSignIn) acceptInvite(b *core.Batch) (err error) {
 	return appoint(s.e, b, s.user)
 }
 
-// applyRole follows the provider's groups. Guests, and administrators whom a person appointed, are left alone.
-func (s *providedSignIn) applyRole(b *core.Batch) error {
-	if s.Role == ProvidedMember {
-		return s.withdrawAdmin(b)
-	}
-	u, err := b.Tx.User(s.user)
-	if err != nil || s.Role != ProvidedAdmin || u.Admin() || u.Role == core.RoleGuest {
+// applyName follows the provider's name for a person who may not choose theirs.
+func (s *providedSignIn) applyName(b *core.Batch) error {
+	if err := accounts.CheckRule(b.Tx, s.user, accounts.RuleChooseName); err != accounts.ErrRule {
 		return err
 	}
-	if err := core.FirstError(accounts.ProviderAdmin.SetIn(b, core.OfUser(s.user), "", true), s.audit(b, "provider_grant_admin")); err != nil {
+	name := core.ShownText(s.DisplayName, core.MaxDisplayName)
+	if u, err := b.Tx.User(s.user); err != nil || name == "" || name == u.DisplayName {
 		return err
 	}
-	return appoint(s.e, b, s.user)
-}
-
-// withdrawAdmin spares the last administrator: a mistake in the provider's groups must not leave the
-// server without one. A later sign-in tries again.
-func (s *providedSignIn) withdrawAdmin(b *core.Batch) error {
-	if granted, _, err := accounts.ProviderAdmin.GetOf(b.Tx, s.user, ""); err != nil || !granted {
-		return err
-	}
-	err := withdrawProvidedAdmin(b, &core.Identity{User: s.user}, s.user)
-	if s.keptAdmin = errors.Is(err, accounts.ErrLastAdmin); s.keptAdmin {
-		return nil
-	}
-	return core.FirstError(err, s.audit(b, "provider_withdraw_admin"))
-}
-
-// withdrawProvidedAdmin takes back the role that the provider granted, if it did. It returns
-// ErrLastAdmin before its first event.
-func withdrawProvidedAdmin(b *core.Batch, who *core.Identity, user core.ID) error {
-	if granted, _, err := accounts.ProviderAdmin.GetOf(b.Tx, user, ""); err != nil || !granted {
-		return err
-	}
-	if err := accounts.LeavesAdmin(b, who, user); err != nil {
-		return err
-	}
-	if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Admin: new(false)}}); err != nil {
-		return err
-	}
-	return accounts.ProviderAdmin.RemoveIn(b, core.OfUser(user), "")
-}
-
-// appoint makes a user an administrator. The first one also gets the first room.
-func appoint(e *core.Engine, b *core.Batch, user core.ID) error {
-	had, err := b.Tx.HasAdmin()
-	if err == nil {
-		err = b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Admin: new(true)}})
-	}
-	if err != nil || had {
-		return err
-	}
-	return accounts.WelcomeFirst(e, b, user)
+	return b.Append(&core.Event{Kind: core.KindUserUpdated, User: s.user, Payload: &core.UserUpdated{DisplayName: &name}})
 }

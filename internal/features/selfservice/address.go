@@ -34,7 +34,7 @@ type OwnAccount struct {
 	Digest  *bool  `json:"digest,omitempty"`  // a verified address gets digests; absent if the server sends none
 	Managed bool   `json:"managed"`           // by an app, or the account is a bot: it cannot change or delete itself
 
-	Forbidden   []string `json:"forbidden,omitempty"`    // what the server's settings do not let you do: rename, delete_account, delete_messages
+	Forbidden   []string `json:"forbidden,omitempty"`    // what the server's settings do not let you do: rename, delete_account, delete_messages, choose_name
 	MailDomains []string `json:"mail_domains,omitempty"` // of the addresses that you may add; absent: any
 }
 

@@ -11,11 +11,9 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
-	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-// Each setting is a record, so that two administrators can change different ones at once.
-var settings = core.RecordType[string]{Name: "server.self-service", Owner: lifecycle.Server}
+var settings = accounts.SelfService
 
 // The keys of settings, which are also the fields of the API.
 const (
@@ -25,13 +23,7 @@ const (
 	mailDomains        = "mail_domains"
 )
 
-// The values of a rule.
-const (
-	everyone = "everyone"
-	members  = "members"
-	local    = "local"
-	nobody   = "nobody"
-)
+const everyone = "everyone" // the default of a rule
 
 const maxDomains = 1000 // bytes
 
@@ -42,11 +34,13 @@ type SelfServiceSettings struct {
 	DeleteAccount  string `json:"delete_account" schema:"enum=everyone|members|local|nobody"`
 	DeleteMessages string `json:"delete_messages" schema:"enum=everyone|members|local|nobody"` // together with the account
 	MailDomains    string `json:"mail_domains"`                                                // of the addresses that people may add, separated by commas; empty: any
+
+	ChooseName string `json:"choose_name,omitempty" schema:"enum=everyone|members|local|nobody"` // change their display name; the others get it from single sign-on
 }
 
 // Fields implements feature.Details.
 func (s *SelfServiceSettings) Fields(string) []string {
-	return []string{"rename", s.Rename, "delete account", s.DeleteAccount, "delete content", s.DeleteMessages, "mail domains", cmp.Or(s.MailDomains, "any")}
+	return []string{"rename", s.Rename, "delete account", s.DeleteAccount, "delete content", s.DeleteMessages, "mail domains", cmp.Or(s.MailDomains, "any"), "display name", cmp.Or(s.ChooseName, everyone)}
 }
 
 // SelfServiceChange lists the settings to change.
@@ -55,11 +49,12 @@ type SelfServiceChange struct {
 	DeleteAccount  *string `json:"delete_account,omitempty" schema:"enum=everyone|members|local|nobody" flag:"delete-account" usage:"WHO may delete their account"`
 	DeleteMessages *string `json:"delete_messages,omitempty" schema:"enum=everyone|members|local|nobody" flag:"delete-content" usage:"WHO may delete all their messages with it"`
 	MailDomains    *string `json:"mail_domains,omitempty" schema:"maxLength=1000" flag:"mail-domains" usage:"the DOMAINS of the addresses that people may add, separated by commas; empty allows any"`
+	ChooseName     *string `json:"choose_name,omitempty" schema:"enum=everyone|members|local|nobody" flag:"display-name" usage:"WHO may change their display name; the others get it from single sign-on"`
 }
 
 func checkChange(input map[string]any) error {
 	if len(input) == 0 {
-		return errors.New("nothing to change: give --rename, --delete-account, --delete-content or --mail-domains")
+		return errors.New("nothing to change: give --rename, --display-name, --delete-account, --delete-content or --mail-domains")
 	}
 	return nil
 }
@@ -70,7 +65,7 @@ func showSettings(_ context.Context, c *feature.Call, _ feature.None) (s SelfSer
 		err = core.FirstError(err, failed)
 		return cmp.Or(value, unset)
 	}
-	s = SelfServiceSettings{get(ruleRename, everyone), get(ruleDeleteAccount, everyone), get(ruleDeleteMessages, everyone), get(mailDomains, "")}
+	s = SelfServiceSettings{get(ruleRename, everyone), get(ruleDeleteAccount, everyone), get(ruleDeleteMessages, everyone), get(mailDomains, ""), get(accounts.RuleChooseName, everyone)}
 	return s, err
 }
 
@@ -87,7 +82,7 @@ func changeSettings(ctx context.Context, c *feature.Call, in SelfServiceChange) 
 			return settings.Set(u, core.OfServer, key, value)
 		}
 		return core.FirstError(set(ruleRename, in.Rename, parseRule), set(ruleDeleteAccount, in.DeleteAccount, parseRule),
-			set(ruleDeleteMessages, in.DeleteMessages, parseRule), set(mailDomains, in.MailDomains, parseDomains))
+			set(ruleDeleteMessages, in.DeleteMessages, parseRule), set(mailDomains, in.MailDomains, parseDomains), set(accounts.RuleChooseName, in.ChooseName, parseRule))
 	})
 	if err != nil {
 		return SelfServiceSettings{}, err
@@ -96,7 +91,7 @@ func changeSettings(ctx context.Context, c *feature.Call, in SelfServiceChange) 
 }
 
 func parseRule(key, typed string) (string, error) {
-	if !slices.Contains([]string{everyone, members, local, nobody}, typed) {
+	if !slices.Contains([]string{everyone, "members", "local", "nobody"}, typed) {
 		return "", feature.Invalid(key, "unknown", key+" must be everyone, members, local or nobody")
 	}
 	return typed, nil
@@ -117,26 +112,14 @@ func parseDomains(key, typed string) (string, error) {
 	return strings.ToLower(strings.Join(domains, ",")), nil
 }
 
-var errRule = &core.Error{Code: core.CodeForbidden, Message: "this server does not let you do this yourself: ask an administrator"}
-
-// allow returns errRule if a rule excludes the caller. A value of a newer release excludes everybody.
 func allow(c *feature.Call, rule string) error {
-	who, _, err1 := settings.Get(c.Engine.Store(), core.OfServer, rule)
-	_, linked, err2 := accounts.ProviderLinks.GetOf(c.Engine.Store(), c.Who.User, "") // also once, because people can unlink themselves
-	member := !c.Engine.IsGuest(c.Who.User)
-	switch err := core.FirstError(err1, err2); {
-	case err != nil:
-		return err
-	case who == "", who == everyone, who == members && member, who == local && member && !linked:
-		return nil
-	}
-	return errRule
+	return accounts.CheckRule(c.Engine.Store(), c.Who.User, rule)
 }
 
 // forbidden lists the rules that exclude the caller.
 func forbidden(c *feature.Call) (rules []string, _ error) {
-	for _, rule := range []string{ruleRename, ruleDeleteAccount, ruleDeleteMessages} {
-		if err := allow(c, rule); errors.Is(err, errRule) || rule == ruleRename && c.Engine.IsGuest(c.Who.User) {
+	for _, rule := range []string{ruleRename, ruleDeleteAccount, ruleDeleteMessages, accounts.RuleChooseName} {
+		if err := allow(c, rule); errors.Is(err, accounts.ErrRule) || rule == ruleRename && c.Engine.IsGuest(c.Who.User) {
 			rules = append(rules, rule)
 		} else if err != nil {
 			return nil, err

@@ -90,3 +90,30 @@ func TestOnlyHumanAdministratorStays(t *testing.T) {
 	x.Do(x.Managing(x.Cyd.User), "adminChangeUser", `{"role":"admin"}`)
 	x.Do(root, "deleteMe", `{"username":"root"}`)
 }
+
+func TestProviderDecidesDisplayNames(t *testing.T) {
+	x := enginetest.NewTeam(t, selfservice.Feature)
+	signOn := func(name, want string) *core.Identity {
+		t.Helper()
+		token, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{Issuer: "https://id.example", Subject: "1", Username: "dan", DisplayName: name}, "")
+		x.Must(err)
+		who := x.Identify(token)
+		if u, err := x.Store().User(who.User); u.DisplayName != want {
+			t.Errorf("the name is %q (%v), want %q", u.DisplayName, err, want)
+		}
+		return who
+	}
+	boast := func(who *core.Identity) error {
+		_, _, _, err := accounts.UpdateMe(t.Context(), x.Engine, who, accounts.ProfileChange{DisplayName: new("CEO")})
+		return err
+	}
+	dan := signOn("Dan Old", "Dan Old")
+	x.Must(boast(dan))
+	signOn("Dan New", "CEO")
+	set(x, `{"choose_name":"local"}`)
+	signOn("Dan New", "Dan New")
+	signOn("", "Dan New")
+	enginetest.Refusal(t, boast(dan), core.CodeForbidden)
+	x.Shows(enginetest.As(dan), "getAccount", `"forbidden":["choose_name"]`, true)
+	x.Must(boast(x.Ann))
+}

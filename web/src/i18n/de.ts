@@ -656,6 +656,7 @@ export const words: Words = {
     goesTo: "Zugriff geht an",
     unverifiedName: "Name (ungeprüft)",
     hostWarning: "Fahre nur fort, wenn du dies selbst gestartet hast und dieser Adresse vertraust.",
+    continueInApp: "Fahre in der App fort. Du kannst diesen Tab schließen.",
     localWarning: "Das kann jedes Programm auf deinem Gerät sein. Fahre nur fort, wenn du es gerade selbst gestartet hast.",
     mayRead: "Sie darf Personen nachschlagen und lesen",
     everyRoom: "Alle Räume und Direktnachrichten, die du lesen kannst",

@@ -545,6 +545,7 @@ export const enLazy = {
     goesTo: "Access goes to",
     unverifiedName: "Name (unverified)",
     hostWarning: "Continue only if you started this yourself and trust this address.",
+    continueInApp: "Continue in the app. You can close this tab.",
     localWarning: "This could be any program on your device. Continue only if you just started it yourself.",
     mayRead: "It can look up people and read",
     everyRoom: "All rooms and direct messages you can read",

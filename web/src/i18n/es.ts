@@ -656,6 +656,7 @@ export const words: Words = {
     goesTo: "Recibe el acceso",
     unverifiedName: "Nombre (sin verificar)",
     hostWarning: "Continúa solo si lo has iniciado tú y confías en esta dirección.",
+    continueInApp: "Continúa en la aplicación. Puedes cerrar esta pestaña.",
     localWarning: "Puede ser cualquier programa de tu dispositivo. Continúa solo si acabas de iniciarlo tú.",
     mayRead: "Puede consultar personas y leer",
     everyRoom: "Todas las salas y mensajes directos que puedes leer",

@@ -656,6 +656,7 @@ export const words: Words = {
     goesTo: "Accès accordé à",
     unverifiedName: "Nom (non vérifié)",
     hostWarning: "Ne continuez que si vous êtes à l’origine de la demande et faites confiance à cette adresse.",
+    continueInApp: "Continuez dans l’application. Vous pouvez fermer cet onglet.",
     localWarning: "Il peut s’agir de n’importe quel programme de votre appareil. Ne continuez que si vous venez de le lancer.",
     mayRead: "Elle peut consulter les profils et lire",
     everyRoom: "Tous les salons et messages directs que vous pouvez lire",

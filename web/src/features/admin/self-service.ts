@@ -10,7 +10,7 @@ const path = "/admin/self-service";
 function fieldsOf(s: SelfServiceSettings): Field[] {
   const options = [["everyone", words.everyone], ["members", words.allButGuests], ["local", words.localMembers], ["nobody", words.nobody]] as const;
   return [
-    ...(["rename", "delete_account", "delete_messages"] as const).map((name) => ({ name, label: words.selfService[name], value: s[name], options })),
+    ...(["rename", "choose_name", "delete_account", "delete_messages"] as const).map((name) => ({ name, label: words.selfService[name], value: s[name] ?? "everyone", options })),
     { name: "mail_domains", label: words.selfService.mail_domains, hint: words.mailDomainsHint, value: s.mail_domains },
   ];
 }

@@ -13,11 +13,14 @@ import { secondStep } from "./proof.tsx";
 
 const name = signal("");
 
+/** Whether the server refuses passwords. It is known together with the name. */
+export const providerOnly = signal(false);
+
 /** Returns the provider's name; "" if there is none, and until the server has responded. */
 export function useProviderName(): string {
   useEffect(() => {
-    api.request<{ name: string }>("GET", "signin/provider.json").then(
-      (about) => (name.value = about.name),
+    api.request<{ name: string; only?: boolean }>("GET", "signin/provider.json").then(
+      (about) => ([name.value, providerOnly.value] = [about.name, Boolean(about.only)]),
       () => undefined, // offline: the other forms say so
     );
   }, []);
@@ -79,7 +82,7 @@ export function ProviderButton({ invite }: { invite: string }) {
           {problem}
         </p>
       )}
-      <button type="button" onClick={() => void leave(false)}>
+      <button type="button" class={providerOnly.value ? "primary" : undefined} onClick={() => void leave(false)}>
         {words.signInAt(provider)}
       </button>
       {location.hash === "#/not-admitted" && (

@@ -19,7 +19,7 @@ import { authorizationRequest } from "../oauth/request.ts";
 import { Starting } from "../shell/starting.tsx";
 import { parseBan } from "./ban.ts";
 import { AccountName, ConfirmEmail, explain, RequestReset, Unsubscribe, useLinkedAccount } from "./mail.tsx";
-import { ProviderButton, providerProblem, useProviderName } from "./provider.tsx";
+import { ProviderButton, providerOnly, providerProblem, useProviderName } from "./provider.tsx";
 import * as session from "./session.ts";
 
 const username = (): Field => ({ name: "username", label: words.username, autocomplete: "username", required: true });
@@ -84,6 +84,7 @@ function SignIn({ invite }: { invite: string }) {
   const focus = !providerProblem() && !parseBan(chat.refusal.peek()); // a phone's keyboard would cover the message
   const { registration } = community.value;
   const provider = useProviderName(); // it may admit people without an invitation
+  if (providerOnly.value) return <Account title={words.signIn} intro="" other={<Contact />} invite={invite} children={null} />;
   const other = registration === "open" ? <Other question={words.newHere} href={registering} link={words.makeAccount} /> : registration && !provider && <>{words.howToJoin[registration]} <Contact /></>;
   return (
     <Account title={words.signIn} intro={parseBan(chat.refusal.value) ? "" : words.signInIntro} other={other} invite={invite}>
@@ -123,7 +124,7 @@ function Register({ invite }: { invite: string }) {
   const other = <Other question={words.haveOne} href={invite && !verdict.setup && !ended ? signInWith + encodeURIComponent(invite) : home} link={words.signIn} />;
   const closed = registration === "closed" && !verdict.setup;
   // A closed server still accepts invitations through its provider.
-  if (closed && invite && provider && !ended) return <Account title={words.makeAccount} intro="" other={other} invite={invite} children={null} />;
+  if ((providerOnly.value || (closed && invite && provider)) && !ended) return <Account title={words.makeAccount} intro="" other={other} invite={invite} children={null} />;
   const refused = ended ?? (closed ? words.howToJoin.closed : verdict.refused ? words.inviteRefused : registration === "invite" && !invite && words.howToJoin.invite);
   if (refused) {
     return (

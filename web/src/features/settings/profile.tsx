@@ -13,15 +13,18 @@ import { fieldError, Form, type Field, type Values } from "../../ui/form.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
 import { durationText } from "../moderation/duration.ts";
+import { useOwnAccount } from "./account.tsx";
 
 const lifetimes = [1800, 3600, 4 * 3600, 24 * 3600]; // of a status, in seconds
 const maxLength = 100;
 
 export function ProfileSettings({ chat }: { chat: Chat }) {
   const me = chat.store.me.value;
+  const fixedName = useOwnAccount().account.forbidden?.includes("choose_name");
   if (!me) return null;
   const profile = colleaguesOf(chat).get(me.id) ?? { user: me };
-  const fields = (v: Values): Field[] => [{ name: "display_name", label: words.nameShown, value: me.display_name, maxLength }, ...(isAppMode() ? [] : profileFields(profile, v))];
+  const nameField = fixedName ? [] : [{ name: "display_name", label: words.nameShown, value: me.display_name, maxLength }];
+  const fields = (v: Values): Field[] => [...nameField, ...(isAppMode() ? [] : profileFields(profile, v))];
   const save = async (v: Values, { display_name: name, ...changed }: Values): Promise<void> => {
     const { title, time_zone, ...ofStatus } = changed;
     const text = v["status"]?.includes(":") ? (await import("../emoji/emoji-list.ts")).withEmoji(v["status"]) : v["status"];

@@ -342,6 +342,7 @@ export const words: AdminWords = {
     set_email: "تعيين عنوان بريد إلكتروني",
     remove_email: "إزالة عنوان بريد إلكتروني",
     revoke_sessions: "تسجيل الخروج من كل الأجهزة",
+    add_grant: "منح وصول لتطبيق",
     revoke_grant: "إبطال وصول تطبيق",
     revoke_session: "إبطال جهاز أو رمز",
     issue_token: "إنشاء رمز وصول",
@@ -433,6 +434,7 @@ export const words: AdminWords = {
   whoNeedsFactor: "من يجب عليه استخدام المصادقة الثنائية",
   olderNodes: "تعمل بعض العُقد بإصدار أقدم. قد تتخطى عامل التحقق الثاني المطلوب، وترفض الضيوف والرموز المحدودة. يجب ترقيتها:",
   selfService: {
+    choose_name: "من يمكنه تغيير اسمه المعروض",
     rename: "من يمكنه تغيير اسم المستخدم الخاص به",
     delete_account: "من يمكنه حذف حسابه",
     delete_messages: "من يمكنه حذف كل رسائله مع الحساب",

@@ -342,6 +342,7 @@ export const words: AdminWords = {
     set_email: "E-Mail-Adresse festgelegt",
     remove_email: "E-Mail-Adresse entfernt",
     revoke_sessions: "Überall abgemeldet",
+    add_grant: "App-Zugriff erteilt",
     revoke_grant: "App-Zugriff widerrufen",
     revoke_session: "Gerät oder Token widerrufen",
     issue_token: "Token erstellt",
@@ -433,6 +434,7 @@ export const words: AdminWords = {
   whoNeedsFactor: "Wer die Zwei-Faktor-Authentifizierung nutzen muss",
   olderNodes: "Einige Knoten laufen mit einer älteren Version. Sie können einen vorgeschriebenen zweiten Faktor überspringen und Gäste sowie eingeschränkte Tokens ablehnen. Bitte aktualisieren:",
   selfService: {
+    choose_name: "Wer den eigenen Anzeigenamen ändern darf",
     rename: "Wer den eigenen Benutzernamen ändern darf",
     delete_account: "Wer das eigene Konto löschen darf",
     delete_messages: "Wer dabei alle eigenen Nachrichten löschen darf",

@@ -340,6 +340,7 @@ export const en = {
     set_email: "E-mail address set",
     remove_email: "E-mail address removed",
     revoke_sessions: "Signed out everywhere",
+    add_grant: "App access granted",
     revoke_grant: "App access revoked",
     revoke_session: "Device or token revoked",
     issue_token: "Token created",
@@ -431,6 +432,7 @@ export const en = {
   whoNeedsFactor: "Who must use two-factor authentication",
   olderNodes: "Some nodes run an older release. They may skip a required second factor, and refuse guests and limited tokens. Upgrade them:",
   selfService: {
+    choose_name: "Who can change their display name",
     rename: "Who can change their username",
     delete_account: "Who can delete their account",
     delete_messages: "Who can delete all their messages with it",

@@ -342,6 +342,7 @@ export const words: AdminWords = {
     set_email: "Dirección de correo establecida",
     remove_email: "Dirección de correo eliminada",
     revoke_sessions: "Todas las sesiones cerradas",
+    add_grant: "Acceso de aplicación concedido",
     revoke_grant: "Acceso de aplicación revocado",
     revoke_session: "Dispositivo o token revocado",
     issue_token: "Token creado",
@@ -433,6 +434,7 @@ export const words: AdminWords = {
   whoNeedsFactor: "Quién debe usar la autenticación en dos pasos",
   olderNodes: "Algunos nodos usan una versión anterior. Pueden omitir un segundo factor obligatorio y rechazar invitados y tokens limitados. Hay que actualizar:",
   selfService: {
+    choose_name: "Quién puede cambiar su nombre visible",
     rename: "Quién puede cambiar su nombre de usuario",
     delete_account: "Quién puede eliminar su cuenta",
     delete_messages: "Quién puede eliminar con ella todos sus mensajes",

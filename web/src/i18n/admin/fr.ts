@@ -342,6 +342,7 @@ export const words: AdminWords = {
     set_email: "Adresse e-mail définie",
     remove_email: "Adresse e-mail supprimée",
     revoke_sessions: "Déconnexion de tous les appareils",
+    add_grant: "Accès accordé à une application",
     revoke_grant: "Accès d’une application révoqué",
     revoke_session: "Appareil ou jeton révoqué",
     issue_token: "Jeton créé",
@@ -433,6 +434,7 @@ export const words: AdminWords = {
   whoNeedsFactor: "Qui doit utiliser l’authentification à deux facteurs",
   olderNodes: "Certains nœuds utilisent une version antérieure. Ils peuvent ignorer un second facteur obligatoire et refuser les invités et les jetons limités. À mettre à jour\u00a0:",
   selfService: {
+    choose_name: "Qui peut changer son nom d’affichage",
     rename: "Qui peut changer son nom d’utilisateur",
     delete_account: "Qui peut supprimer son compte",
     delete_messages: "Qui peut aussi supprimer tous ses messages",
