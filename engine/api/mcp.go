@@ -103,6 +103,10 @@ func (s *server) serveMCP(w http.ResponseWriter, r *request, handler http.Handle
 	if err != nil {
 		return err
 	}
+	if lacksScope(r.who, body) {
+		w.Header().Set("WWW-Authenticate", oauth.ScopeChallenge(issuerOf(r.Request)))
+		return errScope
+	}
 	ctx, cancel := context.WithTimeout(context.WithValue(r.Context(), mcpRequestKey{}, r), mcpTimeout)
 	defer cancel()
 	response := serveRPC(handler, r.WithContext(ctx), body)

@@ -1,11 +1,13 @@
 package api
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 )
 
@@ -51,4 +53,17 @@ func (s *server) serveOAuth(w http.ResponseWriter, r *http.Request, e oauth.Endp
 // issuerOf returns the URL of the authorization server, which is that of the page.
 func issuerOf(r *http.Request) *url.URL {
 	return (&request{Request: r, requestInfo: infoOf(r)}).PageURL()
+}
+
+var errScope = &engine.Error{Code: engine.CodeForbidden, Message: "this grant may only read: connect again, and allow posting"}
+
+// lacksScope reports whether a read-only grant asks to post. The route would refuse that too, but only a 403
+// makes a client ask for more.
+func lacksScope(who *engine.Identity, body []byte) bool {
+	var call struct {
+		Method string
+		Params struct{ Name string }
+	}
+	scope := core.ScopeOf(who)
+	return scope != nil && scope.Delegated && scope.ReadOnly && json.Unmarshal(body, &call) == nil && call.Method == "tools/call" && call.Params.Name == "post_message"
 }

@@ -161,12 +161,18 @@ func TestMCPGrantLimits(t *testing.T) {
 		if strings.Contains(string(a.mcp(listTools).want(200).body), "post_message") != offered {
 			t.Errorf("post_message should be offered: %v", offered)
 		}
-		a.toolShows("post_message", object{"room": "tea", "body": "oolong"}, "oolong", offered)
 		a.toolShows("list_rooms", object{}, "staff", !offered)
 		a.do("GET", "/rooms", nil).want(401)
 		a.with("Authorization", "Bearer "+a.refresh).mcp(listTools).want(401)
 		bob.do("DELETE", "/me/grants/"+a.grant, nil).want(404)
 	}
+	writer.toolShows("post_message", object{"room": "tea", "body": "oolong"}, "oolong", true)
+	const post = `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"post_message","arguments":{"room":"tea","body":"sencha"}}}`
+	if challenge := reader.mcp(post).want(403).Header.Get("WWW-Authenticate"); !strings.Contains(challenge, "insufficient_scope") {
+		t.Errorf("the challenge is %q", challenge)
+	}
+	reader.mcp("[" + post + "]").want(200)
+	reader.toolShows("list_messages", object{"room": "tea"}, "sencha", false)
 	ann.do("DELETE", "/rooms/tea", nil).want(204) // no room left is not all rooms
 	writer.toolShows("list_messages", object{"room": "staff"}, "not_found", true)
 

@@ -19,12 +19,13 @@ import (
 )
 
 // A client's ID is the URL of its metadata document, or the result of a registration. That is the registration
-// itself: the name in base64 and a hash of each redirect URI, with dots between them. It needs no signature,
-// because anybody may register anything.
+// itself: the name in base64 and a hash of each redirect URI, with dots between them. A sole URI follows in
+// base64 after a tilde, because requests may omit it. The ID needs no signature: anybody may register anything.
 
 const (
-	maxName         = 60 // bytes
-	maxRedirects    = 10 // of a registration
+	maxName         = 60  // bytes
+	maxRedirects    = 10  // of a registration
+	maxSoleRedirect = 500 // bytes
 	documentTimeout = 5 * time.Second
 	registeredMark  = "mcp."
 )
@@ -32,10 +33,15 @@ const (
 type client struct {
 	name      string
 	redirects []string // from redirectHash
+	sole      string   // its redirect URI, if it has only one
 }
 
 func (c client) id() string {
-	return registeredMark + base64.RawURLEncoding.EncodeToString([]byte(c.name)) + "." + strings.Join(c.redirects, ".")
+	id := registeredMark + base64.RawURLEncoding.EncodeToString([]byte(c.name)) + "." + strings.Join(c.redirects, ".")
+	if c.sole != "" {
+		id += ".~" + base64.RawURLEncoding.EncodeToString([]byte(c.sole))
+	}
+	return id
 }
 
 // newClient returns a client, and those of its redirect URIs that MCP allows.
@@ -45,6 +51,9 @@ func newClient(name string, uris []string) (c client, allowed []string) {
 		if u := parseRedirect(uri); u != nil {
 			c.redirects, allowed = append(c.redirects, redirectHash(uri, u)), append(allowed, uri)
 		}
+	}
+	if len(allowed) == 1 && len(allowed[0]) <= maxSoleRedirect {
+		c.sole = allowed[0]
 	}
 	return c, allowed
 }
@@ -58,13 +67,30 @@ func cleanName(name string) string {
 // plainRedirect admits only hosts that Go, a browser and a person read alike: ASCII, and no user before them.
 var plainRedirect = regexp.MustCompile(`^https?://([\w.-]{1,253}|\[::1\])(:\d{1,5})?([/?][^#\\ ]*)?$`)
 
+// appRedirect admits the private-use schemes of installed apps (RFC 8252, 7.1). It has no character with which
+// a URI could carry a script or another URI.
+var appRedirect = regexp.MustCompile(`^[a-z][a-z\d.-]{1,99}:(//[\w.-]{1,100}|/[\w.-]+)(/[\w./~-]*)?$`)
+
+// browserSchemes belong to no app.
+var browserSchemes = []string{"http", "https", "ws", "wss", "ftp", "file", "filesystem", "blob", "data", "javascript", "vbscript", "about", "view-source", "intent", "mailto"}
+
 // parseRedirect returns nil unless a URI has https, or is on the user's own computer.
 func parseRedirect(uri string) *url.URL {
 	u, err := url.Parse(uri)
-	if err != nil || !plainRedirect.MatchString(uri) || u.Scheme != "https" && !isLoopback(u) {
-		return nil
+	if err == nil && (plainRedirect.MatchString(uri) && (u.Scheme == "https" || isLoopback(u)) || appRedirect.MatchString(uri) && isApp(u)) {
+		return u
 	}
-	return u
+	return nil
+}
+
+func isApp(u *url.URL) bool { return !slices.Contains(browserSchemes, u.Scheme) }
+
+// shownHost returns where a redirect leads. An app can name any host, so its scheme comes first.
+func shownHost(u *url.URL) string {
+	if isApp(u) {
+		return u.Scheme + "://" + strings.ToLower(u.Host)
+	}
+	return strings.ToLower(u.Hostname())
 }
 
 func isLoopback(u *url.URL) bool {
@@ -89,12 +115,14 @@ var (
 
 func (s *Service) findClient(ctx context.Context, id string) (client, error) {
 	if rest, registered := strings.CutPrefix(id, registeredMark); registered {
+		rest, last, _ := strings.Cut(rest, ".~")
 		parts := strings.Split(rest, ".")
-		name, err := base64.RawURLEncoding.DecodeString(parts[0])
-		if err != nil {
+		name, err1 := base64.RawURLEncoding.DecodeString(parts[0])
+		sole, err2 := base64.RawURLEncoding.DecodeString(last)
+		if err1 != nil || err2 != nil {
 			return client{}, errClient
 		}
-		return client{cleanName(string(name)), parts[1:]}, nil
+		return client{cleanName(string(name)), parts[1:], string(sole)}, nil
 	}
 	u := parseRedirect(id)
 	if u == nil || u.Scheme != "https" || path.Clean(u.Path) != strings.TrimSuffix(u.Path, "/") {

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/outbound"
 )
 
@@ -19,7 +20,7 @@ func TestRegistration(t *testing.T) {
 	ann := s.AddUser("ann")
 	before := s.Position()
 	register := func(uri string) result { return s.post(registerPath, fmt.Sprintf(`{"redirect_uris":[%q]}`, uri)) }
-	for _, uri := range []string{"", "/path", "http://agent.example/", "http://localhost.example/", "data:,x", "https://a.example@b.example/", "https://a.example/#x", "https://ä.example/", `https://a.example\.b.example/`} {
+	for _, uri := range []string{"", "/path", "http://agent.example/", "http://localhost.example/", "data:,x", "javascript://a/x", "JavaScript://a/x", "file:/x", "app://a/%0ax", "app://a@b/", "app:https://a.example/", "https://a.example@b.example/", "https://a.example/#x", "https://ä.example/", `https://a.example\.b.example/`} {
 		if got := register(uri); got.Error != "invalid_redirect_uri" {
 			t.Errorf("%s: %+v", uri, got)
 		}
@@ -94,5 +95,36 @@ func TestMetadataDocument(t *testing.T) {
 		if _, err := s.fetchClient(t.Context(), host.URL+path); err != errDocument {
 			t.Errorf("%s: %v", path, err)
 		}
+	}
+}
+
+func TestNativeClient(t *testing.T) {
+	s := openSite(t)
+	ann := s.AddUser("ann")
+	for uri, host := range map[string]string{"cursor://editor.example/oauth/callback": "cursor://editor.example", "org.example.app:/back": "org.example.app://"} {
+		id := s.post(registerPath, fmt.Sprintf(`{"redirect_uris":[%q]}`, uri)).Client
+		request := with(with(with(testRequest, "client_id", id), "redirect_uri"), "resource", resourceOf(testIssuer), "https://chat.example.org/")
+		if made, err := s.consent(ann, request); !strings.HasPrefix(made.URL, uri+"?") {
+			t.Errorf("%s: the browser goes to %q: %v", uri, made.URL, err)
+		}
+		code := s.code(ann, request)
+		s.redeem(with(code, "resource", resourceOf(testIssuer), "https://other.example"), "invalid_target")
+		tokens := s.redeem(with(code, "resource", request["resource"]...), "")
+		for _, scope := range []string{"read", "read write"} {
+			tokens = s.redeem(with(with(tokens.renewal(), "client_id", id), "scope", scope), "")
+			who, err := Authenticate(t.Context(), s.Engine, tokens.Access)
+			if s.Must(err); tokens.Scope != scope || core.ScopeOf(who).ReadOnly != (scope == "read") {
+				t.Errorf("a refresh for %q gives %q and %+v", scope, tokens.Scope, core.ScopeOf(who))
+			}
+		}
+		s.post(revokePath, "token="+tokens.Access)
+		log, _, err := s.AuditEntries(core.ID{}, 2)
+		if s.Must(err); log[0].Action != "revoke_grant" || log[1].Action != "add_grant" || log[1].By != ann.User || log[1].Details["url"] != host {
+			t.Errorf("the audit log has %+v", log)
+		}
+	}
+	two := s.post(registerPath, `{"redirect_uris":["https://a.example/","https://b.example/"]}`).Client
+	if _, err := s.consent(ann, with(with(testRequest, "client_id", two), "redirect_uri")); err == nil {
+		t.Error("a client with two redirect URIs need not choose")
 	}
 }

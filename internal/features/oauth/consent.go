@@ -1,13 +1,13 @@
 package oauth
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
-	"strings"
 
 	oautherrors "github.com/go-oauth2/oauth2/v4/errors"
 	"github.com/go-oauth2/oauth2/v4/server"
@@ -86,14 +86,14 @@ func (s *Service) parseAuthorization(ctx context.Context, query string, issuer *
 	if err != nil {
 		return nil, err
 	}
+	r.RedirectURI = cmp.Or(r.RedirectURI, client.sole)
 	to := parseRedirect(r.RedirectURI)
 	if to == nil || !slices.Contains(client.redirects, redirectHash(r.RedirectURI, to)) {
-		return nil, invalidRequest("redirect_uri must be one that the client has registered, with https or on localhost")
+		return nil, invalidRequest("redirect_uri must be one that the client has registered, with https, an app's scheme, or on localhost")
 	}
-	scopes := strings.Fields(r.Scope) // unknown ones are ignored (RFC 6749, 3.3)
 	return &authorization{r, GrantOffer{
-		Name: client.name, Host: strings.ToLower(to.Hostname()), Loopback: isLoopback(to),
-		Write: slices.Contains(scopes, scopeWrite) || !slices.Contains(scopes, scopeRead),
+		Name: client.name, Host: shownHost(to), Loopback: isLoopback(to) || isApp(to),
+		Write: asksToWrite(r.Scope),
 	}, s.protocol, issuer}, nil
 }
 
@@ -162,6 +162,7 @@ func consent(ctx context.Context, c *feature.Call, in NewGrant) (out MadeGrant, 
 		exchange{Client: hash(a.ClientID), Redirect: hash(a.RedirectURI), Challenge: a.CodeChallenge},
 	}
 	defer email.Watch(ctx, c.Engine, c.Who.User, waysIn)()
+	ctx = core.Auditing(ctx, c.Who, core.AuditEntry{Action: "add_grant", User: c.Who.User, Details: map[string]string{"url": g.Host, "scope": g.scope()}})
 	var id core.ID // the write may outlast the request
 	c.Receipt, err = c.Engine.WriteSized(ctx, core.WriteOverhead+core.MaxRecordValue, func(b *core.Batch) (err error) {
 		id, err = addGrant(c.Engine, b, c.Who, g)

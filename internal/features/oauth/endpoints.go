@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	oautherrors "github.com/go-oauth2/oauth2/v4/errors"
@@ -62,16 +63,27 @@ func Challenge(issuer *url.URL, hadToken bool) string {
 	return text
 }
 
+// ScopeChallenge returns that field for the 403 of a grant that may not write (RFC 6750, 3.1).
+func ScopeChallenge(issuer *url.URL) string {
+	return Challenge(issuer, false) + `, error="insufficient_scope"`
+}
+
 func resourceOf(issuer *url.URL) string { return issuer.String() + ResourcePath }
 
 // namesOurResource refuses a client that would send its token elsewhere (RFC 8707). Those of MCP 2025-03-26 name none.
 func namesOurResource(form url.Values, issuer *url.URL) bool {
-	return form.Get("resource") == "" || strings.EqualFold(strings.TrimSuffix(form.Get("resource"), "/"), resourceOf(issuer))
+	ours := []string{"", resourceOf(issuer), issuer.String(), issuer.Scheme + "://" + issuer.Host}
+	for _, named := range form["resource"] {
+		if !slices.ContainsFunc(ours, func(r string) bool { return strings.EqualFold(strings.TrimSuffix(named, "/"), r) }) {
+			return false
+		}
+	}
+	return true
 }
 
 func repeatsParameter(form url.Values) bool {
-	for _, values := range form {
-		if len(values) > 1 {
+	for name, values := range form {
+		if len(values) > 1 && name != "resource" {
 			return true
 		}
 	}
@@ -113,7 +125,7 @@ func (*Service) register(w http.ResponseWriter, r *http.Request, _ *url.URL) {
 	}
 	c, uris := newClient(wanted.ClientName, wanted.RedirectURIs)
 	if len(uris) == 0 || len(uris) > maxRedirects {
-		refuse(w, "invalid_redirect_uri", fmt.Sprintf("name 1 to %d redirect URIs, with https or on localhost", maxRedirects))
+		refuse(w, "invalid_redirect_uri", fmt.Sprintf("name 1 to %d redirect URIs, with https, an app's scheme, or on localhost", maxRedirects))
 		return
 	}
 	respond(w, http.StatusCreated, &oauthex.ClientRegistrationResponse{ClientID: c.id(), ClientRegistrationMetadata: oauthex.ClientRegistrationMetadata{
@@ -138,7 +150,10 @@ func (s *Service) token(w http.ResponseWriter, r *http.Request, issuer *url.URL)
 	case !namesOurResource(r.Form, issuer):
 		refuse(w, "invalid_target", "resource must be "+resourceOf(issuer))
 	default:
-		r.Form = r.PostForm                     // proxies log the query
+		r.Form = r.PostForm // proxies log the query
+		if r.Form.Get("redirect_uri") == "" {
+			r.Form.Set("redirect_uri", omittedRedirect)
+		}
 		_ = s.protocol.HandleTokenRequest(w, r) // fails if the client has gone
 	}
 }

@@ -111,11 +111,19 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (OAuthGrantList, e
 }
 
 func revoke(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	end := func(b *core.Batch) error { return endGrant(b, cmp.Or(c.User, c.Who.User), c.Object) }
 	if c.Admin {
-		return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, end))
+		return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error { return endGrant(b, c.User, c.Object) }))
 	}
-	return c.Done(c.Engine.Write(ctx, end))
+	return c.Done(c.Engine.Write(ctx, func(b *core.Batch) error { return endOwnGrant(b, c.Who.User, c.Object) }))
+}
+
+// endOwnGrant is endGrant by its user or its client. The audit log's rate must not refuse that, and
+// already bounds the grants.
+func endOwnGrant(b *core.Batch, user, id core.ID) error {
+	if err := endGrant(b, user, id); err != nil {
+		return err
+	}
+	return core.AuditIn(b, core.AuditEntry{Action: "revoke_grant", By: user, User: user, Object: id.String()})
 }
 
 func endGrant(b *core.Batch, user, id core.ID) error {

@@ -137,7 +137,7 @@ func TestRefusedRequests(t *testing.T) {
 		enginetest.Refusal(t, err, code)
 	}
 	const script = "javascript:alert(1)" // in an ID that no registration would return
-	refused(core.CodeInvalidField, ann, with(with(testRequest, "redirect_uri", script), "client_id", client{"x", []string{hash(script).String()}}.id()))
+	refused(core.CodeInvalidField, ann, with(with(testRequest, "redirect_uri", script), "client_id", client{"x", []string{hash(script).String()}, script}.id()))
 	refused(core.CodeInvalidField, ann, with(testRequest, "state", "a", "b"))
 	refused(core.CodeInvalidField, ann, testRequest, []core.ID{}...)
 	refused(core.CodeInvalidField, ann, testRequest, ann.User)

@@ -3,6 +3,8 @@ package oauth
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-oauth2/oauth2/v4"
@@ -36,6 +38,9 @@ type exchange struct {
 	Rotated   core.Time `json:"rotated,omitzero"`
 }
 
+// omittedRedirect stands in for the redirect_uri that the library requires. OAuth 2.1 relies on PKCE instead.
+const omittedRedirect = "omitted"
+
 var errReused = errors.New("the code or refresh token has been used")
 
 // tokenManager has the two methods of oauth2.Manager that the token endpoint calls.
@@ -47,8 +52,8 @@ type tokenManager struct {
 // GenerateAccessToken implements oauth2.Manager.
 func (m tokenManager) GenerateAccessToken(ctx context.Context, _ oauth2.GrantType, r *oauth2.TokenGenerateRequest) (oauth2.TokenInfo, error) {
 	family := m.engine.TokenID()
-	return m.redeem(ctx, r.ClientID, r.Code, useCode, func(_ core.Claims, x *exchange) error {
-		if x.Redirect != hash(r.RedirectURI) || !oauth2.CodeChallengeS256.Validate(x.Challenge, r.CodeVerifier) {
+	return m.redeem(ctx, r, r.Code, useCode, func(_ core.Claims, x *exchange) error {
+		if r.RedirectURI != omittedRedirect && x.Redirect != hash(r.RedirectURI) || !oauth2.CodeChallengeS256.Validate(x.Challenge, r.CodeVerifier) {
 			return core.ErrUnauthorized
 		}
 		if !x.Family.IsZero() {
@@ -62,7 +67,7 @@ func (m tokenManager) GenerateAccessToken(ctx context.Context, _ oauth2.GrantTyp
 // RefreshAccessToken implements oauth2.Manager.
 func (m tokenManager) RefreshAccessToken(ctx context.Context, r *oauth2.TokenGenerateRequest) (oauth2.TokenInfo, error) {
 	now := m.engine.Now()
-	return m.redeem(ctx, r.ClientID, r.Refresh, useRefresh, func(c core.Claims, x *exchange) error {
+	return m.redeem(ctx, r, r.Refresh, useRefresh, func(c core.Claims, x *exchange) error {
 		switch {
 		case c.Family != x.Family:
 			return errReused
@@ -76,7 +81,7 @@ func (m tokenManager) RefreshAccessToken(ctx context.Context, r *oauth2.TokenGen
 }
 
 // redeem exchanges a code or a refresh token for new tokens. spend runs in the committer, and marks it as used.
-func (m tokenManager) redeem(ctx context.Context, client, token string, use core.TokenUse, spend func(core.Claims, *exchange) error) (oauth2.TokenInfo, error) {
+func (m tokenManager) redeem(ctx context.Context, r *oauth2.TokenGenerateRequest, token string, use core.TokenUse, spend func(core.Claims, *exchange) error) (oauth2.TokenInfo, error) {
 	e := m.engine
 	c, err := openToken(ctx, e, token, use)
 	if err != nil {
@@ -88,7 +93,7 @@ func (m tokenManager) redeem(ctx context.Context, client, token string, use core
 	var g storedGrant
 	var reused bool
 	_, err = e.WriteSized(ctx, core.WriteOverhead+core.MaxRecordValue, func(b *core.Batch) (err error) {
-		if g, _, err = grants.GetOf(b.Tx, c.User, c.ID.String()); g.Exchange.Client != hash(client) || !e.Now().Before(g.Expires.Std()) {
+		if g, _, err = grants.GetOf(b.Tx, c.User, c.ID.String()); g.Exchange.Client != hash(r.ClientID) || !e.Now().Before(g.Expires.Std()) {
 			return core.FirstError(err, core.ErrUnauthorized)
 		}
 		if err := checkSignIn(e, b, c.User, c.ID); err != nil {
@@ -97,7 +102,7 @@ func (m tokenManager) redeem(ctx context.Context, client, token string, use core
 		before := g.Exchange
 		err = spend(c, &g.Exchange)
 		if reused = err == errReused; reused {
-			return endGrant(b, c.User, c.ID)
+			return endOwnGrant(b, c.User, c.ID)
 		}
 		if err != nil || g.Exchange == before {
 			return err
@@ -111,14 +116,25 @@ func (m tokenManager) redeem(ctx context.Context, client, token string, use core
 		e.Logger().Warn("a grant is revoked because its code or refresh token was used twice", "user", c.User, "grant", c.ID)
 		return nil, core.ErrUnauthorized
 	}
+	g.Write = g.Write && asksToWrite(r.Scope) // a refresh may narrow its access token (RFC 6749, 6)
 	return signTokens(e, c.User, c.ID, g), nil
+}
+
+// asksToWrite ignores unknown scopes (RFC 6749, 3.3).
+func asksToWrite(scope string) bool {
+	scopes := strings.Fields(scope)
+	return slices.Contains(scopes, scopeWrite) || !slices.Contains(scopes, scopeRead)
 }
 
 func signTokens(e *core.Engine, user, id core.ID, g storedGrant) *models.Token {
 	now, ends := e.Now().UTC(), g.Expires.Std().UTC()
 	lifetime := min(accessLifetime, ends.Sub(now))
 	sign := func(use core.TokenUse, expires time.Time) string {
-		return e.SignToken(core.Claims{ID: id, Use: use, User: user, Expires: expires, Family: g.Exchange.Family, Serial: g.Exchange.Serial})
+		c := core.Claims{ID: id, Use: use, User: user, Expires: expires, Family: g.Exchange.Family, Serial: g.Exchange.Serial}
+		if use == useAccess && !g.Write {
+			c.Scope = &core.TokenScope{ReadOnly: true}
+		}
+		return e.SignToken(c)
 	}
 	return &models.Token{Scope: g.scope(), Access: sign(useAccess, now.Add(lifetime)), AccessExpiresIn: lifetime, Refresh: sign(useRefresh, ends)}
 }
@@ -152,7 +168,7 @@ func Authenticate(ctx context.Context, e *core.Engine, token string) (*core.Iden
 	if err != nil || g.Exchange.Family != c.Family {
 		return nil, core.FirstError(err, core.ErrUnauthorized)
 	}
-	c.Scope = &core.TokenScope{ReadOnly: !g.Write, Rooms: g.Rooms, Delegated: true}
+	c.Scope = &core.TokenScope{ReadOnly: !g.Write || c.Scope.Limited(), Rooms: g.Rooms, Delegated: true}
 	who := c.Identity()
 	if err := e.CheckIdentity(who); err != nil {
 		return nil, err
@@ -174,6 +190,6 @@ func revokeToken(ctx context.Context, e *core.Engine, token string) error {
 	case !e.CatchUp(ctx):
 		return core.ErrNotCaughtUp
 	}
-	_, err = e.Write(ctx, func(b *core.Batch) error { return endGrant(b, c.User, c.ID) })
+	_, err = e.Write(ctx, func(b *core.Batch) error { return endOwnGrant(b, c.User, c.ID) })
 	return core.IgnoreNotFound(err)
 }

@@ -42,6 +42,11 @@ function Choices({ request, offer }: { request: string; offer: GrantOffer }) {
   const write = useSignal(false);
   const busy = useSignal(false);
   const error = useSignal("");
+  const inApp = useSignal(false);
+  const leave = (url: string): void => {
+    inApp.value = !/^https?:/.test(url); // the page then stays
+    location.replace(url);
+  };
   const allow = async (e: Event): Promise<void> => {
     e.preventDefault();
     error.value = everywhere.value || rooms.value.length > 0 ? "" : w.chooseRoom;
@@ -49,12 +54,13 @@ function Choices({ request, offer }: { request: string; offer: GrantOffer }) {
     busy.value = true;
     try {
       const made = await api.request<MadeGrant>("POST", "/me/grants", { request, write: write.value, ...(!everywhere.value && { rooms: rooms.value }) });
-      location.replace(made.url);
+      leave(made.url);
     } catch (e) {
       error.value = sentence(errorText(e));
       busy.value = false;
     }
   };
+  if (inApp.value) return <p class="intro" role="status">{w.continueInApp}</p>;
   return (
     <form class="consent" data-testid="consent" onSubmit={(e) => void allow(e)} onChange={() => (error.value = "")}>
       <p>{w.wantsAccess(isolated(`@${me?.username}`))}</p>
@@ -74,7 +80,7 @@ function Choices({ request, offer }: { request: string; offer: GrantOffer }) {
       <p class="hint">{w.endsAt(briefTime(offer.expires_at))}. {w.revokeHint}</p>
       <p class="form-error" role="alert">{error.value}</p>
       <div class="decision">
-        <button type="button" disabled={busy.value} onClick={() => location.replace(offer.cancel_url)}>{words.cancel}</button>
+        <button type="button" disabled={busy.value} onClick={() => leave(offer.cancel_url)}>{words.cancel}</button>
         <button type="submit" class="primary" disabled={busy.value}>{w.allowAccess}</button>
       </div>
     </form>
