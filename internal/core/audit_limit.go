@@ -33,7 +33,7 @@ func (e *Engine) admitAudit(b *Batch, entry *AuditEntry) (refill Time, err error
 	if entry.By.IsZero() || e.userRate.Rate().PerSecond <= 0 {
 		return 0, nil
 	}
-	if trusted, err := e.Trusted(entry.By, RoleNone); err != nil || trusted {
+	if trusted, err := e.Trusted(&Identity{User: entry.By}, RoleNone); err != nil || trusted {
 		return 0, err
 	}
 	if refill, _, err = auditRefills.GetOf(b.Tx, entry.By, entry.Action); err != nil {

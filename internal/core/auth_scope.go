@@ -29,9 +29,6 @@ func (s *TokenScope) Limited() bool { return s.HasRooms() || s != nil && s.ReadO
 
 func (s *TokenScope) delegated() bool { return s != nil && s.Delegated }
 
-// boundByRules reports whether the rules on posts apply to the token even if its account is Trusted.
-func (s *TokenScope) boundByRules(role Role) bool { return s.delegated() && role < RoleModerator }
-
 // covers reports whether a room exists for the token.
 func (s *TokenScope) covers(room ID) bool { return !s.HasRooms() || slices.Contains(s.Rooms, room) }
 

@@ -12,7 +12,7 @@ import (
 // names all with @room, @all, @everyone, @here or @channel. A body that names more
 // than the limits allow is refused, because nobody would know who of them was called.
 // kept has the names that stand for their former owners. Without an author, no name is a group's.
-func (e *Engine) mentions(author, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
+func (e *Engine) mentions(author *Identity, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
 	names, possible, everyone, err := e.mentionedNames(body)
 	for i := 0; err == nil && i < len(names) && len(users) <= maxMentions; i++ {
 		var role Role
@@ -27,7 +27,7 @@ func (e *Engine) mentions(author, room ID, body string, kept map[string]ID) (use
 			users = append(users, id)
 		}
 	}
-	if err == nil && len(names) > 0 && !author.IsZero() {
+	if err == nil && len(names) > 0 {
 		if resolve := Slot[MentionResolver](e).Load(); resolve != nil {
 			users, err = (*resolve)(e, author, room, names, users)
 		}
@@ -43,7 +43,7 @@ func (e *Engine) mentions(author, room ID, body string, kept map[string]ID) (use
 
 // MentionResolver adds to users the members that some names stand for. Users may have those names too.
 // An engine uses the one in its Slot.
-type MentionResolver func(e *Engine, author, room ID, names []string, users []ID) ([]ID, error)
+type MentionResolver func(e *Engine, author *Identity, room ID, names []string, users []ID) ([]ID, error)
 
 // fewNames is how many names of a body are looked up one by one. An unknown name costs a read of the
 // disk, so more of them are first filtered together.
@@ -110,5 +110,5 @@ func (e *Engine) editedMentions(old Message, body string) (users []ID, everyone 
 			return nil, false, err
 		}
 	}
-	return e.mentionsBy(old.User, old.Room, body, kept)
+	return e.mentionsBy(&Identity{User: old.User}, old.Room, body, kept)
 }

@@ -169,10 +169,8 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
 	if err == nil {
 		err = e.acceptsNewPost(who.User, r)
 	}
-	if who.scope.boundByRules(role) {
-		p.slow = time.Duration(r.SlowMode) * time.Second
-	} else if err == nil {
-		p.slow, err = e.slowModeOf(who.User, r, role)
+	if err == nil {
+		p.slow, err = e.slowModeOf(who, r, role)
 	}
 	if err == nil && n.Stream {
 		p.streams, err = e.streamLimit(who.User)
@@ -253,7 +251,7 @@ func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event,
 			return nil, err
 		}
 	}
-	if p.Mentions, p.Everyone, err = e.mentionsOfPost(who, n.Room, n.Body); err != nil {
+	if p.Mentions, p.Everyone, err = e.mentionsBy(who, n.Room, n.Body, nil); err != nil {
 		return nil, err
 	}
 	if p.isEventLine() { // its one name is a user's, even if a group or the whole room has it too

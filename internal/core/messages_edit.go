@@ -74,7 +74,7 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 			return err
 		}
 		if endsStream := end != "" || edit != nil && old.Stream == StreamOpen; !endsStream && old.User == who.User {
-			err = e.countEdit(b, m.Room, m.User)
+			err = e.countEdit(b, m.Room, who)
 		}
 		if err == nil && c.Data != "" {
 			err = b.SetData(m.Room, m.ID, string(m.Data))

@@ -30,7 +30,7 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 			emoji = m.Reactions[i].Emoji
 		}
 		if i < 0 && !remove {
-			if err := FirstError(checkNewReaction(b.Tx, emoji), e.admitEmoji(b, who.User, m)); err != nil {
+			if err := FirstError(checkNewReaction(b.Tx, emoji), e.admitEmoji(b, who, m)); err != nil {
 				return err
 			}
 		}

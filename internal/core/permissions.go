@@ -127,10 +127,7 @@ func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
 		}
 	}
 	if err = allow(a, r, role, admin); err == nil {
-		err = e.allowByRules(who.User, a, r, role)
-	}
-	if err == nil && r.Announcement && a == ActPost && who.scope.boundByRules(role) {
-		err = errAnnouncement
+		err = e.allowByRules(who, a, r, role)
 	}
 	return r, role, err
 }

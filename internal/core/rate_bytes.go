@@ -63,10 +63,7 @@ func (e *Engine) exempt(who *Identity) (bool, error) {
 	if who.Token.IsZero() && who.grant == nil {
 		return true, nil
 	}
-	if who.scope.delegated() {
-		return false, nil
-	}
-	return e.Trusted(who.User, RoleNone)
+	return e.Trusted(who, RoleNone)
 }
 
 // charge takes all of some further tokens, or none. It takes none from callers who are exempt.

@@ -59,18 +59,18 @@ var (
 )
 
 // allowByRules applies a room's rules to an action that the table permits.
-func (e *Engine) allowByRules(user ID, a action, r Room, role Role) error {
+func (e *Engine) allowByRules(who *Identity, a action, r Room, role Role) error {
 	writes := a == ActPost || a == ActEditOwn
 	// A banned user is a member until evictBanned has run, if they joined on a node that lacked the ban.
 	if r.Moderated && (a == ActJoin || role != RoleNone && a != ActLeave && (a != ActRead || r.Private)) {
-		if err := RefuseBanned(e.store, r.ID, user, ErrRoomBan); err != nil {
+		if err := RefuseBanned(e.store, r.ID, who.User, ErrRoomBan); err != nil {
 			return err
 		}
 	}
 	if !writes || !r.Announcement {
 		return nil
 	}
-	trusted, err := e.Trusted(user, role)
+	trusted, err := e.Trusted(who, role)
 	if err == nil && !trusted {
 		err = errAnnouncement
 	}
@@ -123,22 +123,22 @@ func RefuseBanned(from State, room, user ID, refusal error) error {
 	return err
 }
 
-// Trusted reports whether a user is exempt from the rules on posts. Bots are, because only
-// administrators create them.
-func (e *Engine) Trusted(user ID, role Role) (bool, error) {
-	if role >= RoleModerator || user == SystemUserID {
+// Trusted reports whether a caller is exempt from the rules on posts. Bots are, because only
+// administrators create them. A program that acts for an administrator is not.
+func (e *Engine) Trusted(who *Identity, role Role) (bool, error) {
+	if role >= RoleModerator || who.User == SystemUserID {
 		return true, nil
 	}
-	u, err := e.store.User(user)
-	return e.trustedAccount(&u), err
+	u, err := e.store.User(who.User)
+	return !who.scope.delegated() && e.trustedAccount(&u), err
 }
 
 // slowModeOf returns how long a user must wait between posts to a room.
-func (e *Engine) slowModeOf(user ID, r Room, role Role) (time.Duration, error) {
+func (e *Engine) slowModeOf(who *Identity, r Room, role Role) (time.Duration, error) {
 	if r.SlowMode == 0 {
 		return 0, nil
 	}
-	if trusted, err := e.Trusted(user, role); err != nil || trusted {
+	if trusted, err := e.Trusted(who, role); err != nil || trusted {
 		return 0, err
 	}
 	return time.Duration(r.SlowMode) * time.Second, nil
@@ -182,10 +182,11 @@ type editCount struct {
 }
 
 // countEdit refuses an edit that slow mode does not allow, and otherwise records it.
-func (e *Engine) countEdit(b *Batch, room, user ID) error {
+func (e *Engine) countEdit(b *Batch, room ID, who *Identity) error {
+	user := who.User
 	r, err1 := b.Tx.Room(room)
 	role, err2 := b.Tx.Role(room, user)
-	interval, err3 := e.slowModeOf(user, r, role)
+	interval, err3 := e.slowModeOf(who, r, role)
 	if err := FirstError(err1, err2, err3); err != nil || interval == 0 {
 		return err
 	}
@@ -206,7 +207,7 @@ func (e *Engine) countEdit(b *Batch, room, user ID) error {
 
 // admitEmoji refuses a member's reaction with a new emoji if they have too many on the message, so that
 // they leave most of maxEmojis to others. m is as they see it.
-func (e *Engine) admitEmoji(b *Batch, user ID, m Message) error {
+func (e *Engine) admitEmoji(b *Batch, who *Identity, m Message) error {
 	own := 0
 	for _, r := range m.Reactions {
 		if r.Me {
@@ -216,8 +217,8 @@ func (e *Engine) admitEmoji(b *Batch, user ID, m Message) error {
 	if own < maxOwnEmojis {
 		return nil
 	}
-	role, err1 := b.Tx.Role(m.Room, user)
-	trusted, err2 := e.Trusted(user, role)
+	role, err1 := b.Tx.Role(m.Room, who.User)
+	trusted, err2 := e.Trusted(who, role)
 	if err := FirstError(err1, err2); err != nil || trusted {
 		return err
 	}
@@ -226,40 +227,24 @@ func (e *Engine) admitEmoji(b *Batch, user ID, m Message) error {
 
 // mentionsBy is mentions for an author. If they may not mention the whole room, the message is stored
 // without that mention: a refusal would lose the posts of programs that know no such rule.
-func (e *Engine) mentionsBy(author, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
+func (e *Engine) mentionsBy(author *Identity, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
 	if users, everyone, err = e.mentions(author, room, body, kept); err == nil && everyone {
 		everyone, err = e.MayMentionEveryone(author, room)
 	}
 	return users, everyone, err
 }
 
-// mentionsOfPost is mentionsBy for a caller, whose token may have fewer rights than their account.
-func (e *Engine) mentionsOfPost(who *Identity, room ID, body string) (users []ID, everyone bool, err error) {
-	if who.scope.delegated() {
-		only, err1 := e.Setting(SettingMentionEveryone)
-		r, role, err2 := e.Enter(who, room, ActPost)
-		if err := FirstError(err1, err2); err != nil {
-			return nil, false, err
-		}
-		if only != "" && !r.Direct && who.scope.boundByRules(role) {
-			users, _, err = e.mentions(ID{}, room, body, nil)
-			return users, false, err
-		}
-	}
-	return e.mentionsBy(who.User, room, body, nil)
-}
-
 // MayMentionEveryone reports whether a user's @room notifies a room.
-func (e *Engine) MayMentionEveryone(user, room ID) (bool, error) {
-	if who, err := e.Setting(SettingMentionEveryone); err != nil || who == "" {
+func (e *Engine) MayMentionEveryone(who *Identity, room ID) (bool, error) {
+	if only, err := e.Setting(SettingMentionEveryone); err != nil || only == "" {
 		return err == nil, err
 	}
 	r, err1 := e.store.Room(room)
-	role, err2 := e.store.Role(room, user)
+	role, err2 := e.store.Role(room, who.User)
 	if err := FirstError(err1, err2); err != nil || r.Direct {
 		return err == nil, err
 	}
-	return e.Trusted(user, role)
+	return e.Trusted(who, role)
 }
 
 // MayCreateRoom checks that the caller may create a room that is not direct.

@@ -23,7 +23,7 @@ func (s *Session) Signal(room ID, name string, data any) error {
 func (s *Session) enterToSignal(room ID) (Room, error) {
 	r, role, err := s.engine.Enter(s.identity, room, ActSignal)
 	if err == nil && r.Announcement {
-		err = s.engine.allowByRules(s.identity.User, ActPost, r, role)
+		err = s.engine.allowByRules(s.identity, ActPost, r, role)
 	}
 	if err == nil {
 		err = s.engine.mayContactIn(s.identity, r)

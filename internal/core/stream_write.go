@@ -331,7 +331,7 @@ func (e *Engine) storeInterruption(st *stream, text string) error {
 	}
 	text = strings.ToValidUTF8(text[:min(len(text), max(0, e.cfg.MaxMessage-len(interruptedMark)))], "")
 	edit := Interruption(st.id, text)
-	if edit.Mentions, edit.Everyone, err = e.mentionsBy(m.User, st.room, text, nil); IgnoreNotFound(err) != nil {
+	if edit.Mentions, edit.Everyone, err = e.mentionsBy(&Identity{User: m.User}, st.room, text, nil); IgnoreNotFound(err) != nil {
 		return err
 	}
 	_, err = e.WriteSized(ctx, WriteOverhead+len(text), func(b *Batch) error {

@@ -17,12 +17,12 @@ func Install(e *core.Engine) {
 	core.Slot[core.MentionResolver](e).Store(&resolve)
 }
 
-func mentioned(e *core.Engine, author, room core.ID, names []string, users []core.ID) ([]core.ID, error) {
+func mentioned(e *core.Engine, author *core.Identity, room core.ID, names []string, users []core.ID) ([]core.ID, error) {
 	if e.AppMode() {
 		return users, nil
 	}
 	found, err := named(e, names)
-	if err != nil || len(found) == 0 || e.IsGuest(author) {
+	if err != nil || len(found) == 0 || e.IsGuest(author.User) {
 		return users, err
 	}
 	if may, err := e.MayMentionEveryone(author, room); err != nil || !may {

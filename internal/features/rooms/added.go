@@ -50,7 +50,7 @@ func mayBeAdded(e *core.Engine, user, by core.ID, members int) (a addition, err 
 	if err := MayJoin(e, user, direct); err != nil || user == by || by.IsZero() {
 		return a, err
 	}
-	if trusted, err := e.Trusted(by, core.RoleNone); err != nil || trusted {
+	if trusted, err := e.Trusted(&core.Identity{User: by}, core.RoleNone); err != nil || trusted {
 		return a, err
 	}
 	if err := admitRoom(e, roomsOf{User: user, Direct: direct, Added: true}); err != nil || members == 2 {

@@ -59,7 +59,7 @@ func checkRole(e *core.Engine, by core.ID, r core.Room, user core.ID, had, role 
 	if stepsDown := had == core.RoleOwner && role < had; !stepsDown && !promotesGuest {
 		return nil
 	}
-	if exempt, err := e.Trusted(by, core.RoleNone); err != nil || exempt {
+	if exempt, err := e.Trusted(&core.Identity{User: by}, core.RoleNone); err != nil || exempt {
 		return err
 	}
 	if promotesGuest {

@@ -59,8 +59,8 @@ func RoomRights(e *core.Engine, who *core.Identity, room core.ID) (rights []core
 			return nil, 0, err
 		}
 	}
-	everyone, err1 := e.MayMentionEveryone(who.User, room)
-	trusted, err2 := e.Trusted(who.User, role)
+	everyone, err1 := e.MayMentionEveryone(who, room)
+	trusted, err2 := e.Trusted(who, role)
 	if err = core.FirstError(err1, err2); everyone {
 		rights = append(rights, "mention_everyone")
 	}
