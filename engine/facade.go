@@ -108,6 +108,8 @@ func AboutUserName(name string) Subject {
 //		LastSignIn Time `json:"last_sign_in_at,omitzero"`
 //
 //		Subject string `json:"sub,omitempty"` // the subject of another backend's JWTs that sign in to it
+//
+//		Suspended bool `json:"suspended,omitempty"` // it is disabled only until its identity provider confirms it at a sign-on
 //	}
 type Account = core.Account
 
@@ -268,7 +270,7 @@ type Audience = core.Audience
 //		ID ID   `json:"id,omitzero" schema:"required"`
 //		At Time `json:"at,omitzero" schema:"required"`
 //		// Action is the operationId of the route under /admin without that word, in snake case, such as
-//		// add_ban. Moderators' actions have the same names.
+//		// add_ban. Moderators' actions have the same names. Those of the identity provider begin with provider_.
 //		Action   string `json:"action"`
 //		By       ID     `json:"by,omitzero"`   // absent: the operator
 //		User     ID     `json:"user,omitzero"` // whom it concerns
@@ -1687,9 +1689,8 @@ func (e *Engine) RevokeSessionOf(ctx context.Context, who *Identity, user ID, to
 	return accounts.RevokeSessionOf(ctx, (*core.Engine)(e), who, user, token)
 }
 
-// RevokeSessionsOf ends all recorded sign-ins of a user on every node. To end one that
-// could not be recorded, change the password. It also ends the tokens that another backend has
-// issued so far, if they say when.
+// RevokeSessionsOf ends all tokens of a user on every node, recorded or not. That includes those that
+// another backend has issued so far, if they say when.
 func (e *Engine) RevokeSessionsOf(ctx context.Context, who *Identity, user ID) (Receipt, error) {
 	return accounts.RevokeSessionsOf(ctx, (*core.Engine)(e), who, user)
 }
@@ -1799,8 +1800,7 @@ func (e *Engine) SignFiles(who *Identity, files []string, lifetime time.Duration
 // VerifiedEmail finds, so nobody takes one over by its name.
 //
 // A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
-// before. If they have an account, its sessions end, its password is suspended, and it loses the role that
-// the provider granted.
+// before. If they have an account, it is suspended, and loses the role that the provider granted.
 func (e *Engine) SignInProvided(ctx context.Context, p ProvidedUser, agent string) (token string, r Receipt, err error) {
 	return providers.SignInProvided(ctx, (*core.Engine)(e), p, agent)
 }
@@ -3205,7 +3205,7 @@ const ProvidedMember = providers.ProvidedMember // 1
 type ProvidedRole = providers.ProvidedRole
 
 // ProvidedUser is a person whom an identity provider has signed in. Issuer and Subject name the
-// account (see links.go). Username and DisplayName are only for a new one.
+// account (see links.go). Username is only for a new one, and so is DisplayName if the person may choose theirs.
 //
 //	type ProvidedUser struct {
 //		Issuer, Subject string
@@ -4112,9 +4112,12 @@ func StampAt(t time.Time) Stamp {
 //	}
 type StampedWire = core.StampedWire
 
-// Standing says whether administrators have disabled or deleted an account.
+// Standing says whether an account is disabled or deleted.
 //
-//	type Standing struct{ Disabled, Deleted bool }
+//	type Standing struct {
+//		Disabled, Deleted bool
+//		Suspended         bool // it is Disabled only because its identity provider does not confirm it
+//	}
 type Standing = core.Standing
 
 // Stats holds the counters of an engine since Open, and its present sizes.

@@ -44,6 +44,7 @@ func TestCertifiedProvider(t *testing.T) {
 		"link":               testProviderLink,
 		"new issuer":         testProviderMove,
 		"page":               testProviderPage,
+		"no passwords":       testProviderOnly,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, dir) })
 	}

@@ -140,3 +140,16 @@ func testProviderPage(t *testing.T, dir string) {
 	providerShows(ada, "unlinked", "link-outcome", "Account unlinked.")
 	phone.Until("be signed out", `document.querySelector("input[name=password]")`)
 }
+
+func testProviderOnly(t *testing.T, dir string) {
+	address := freeAddress(t)
+	page := "http://" + address
+	n, _ := startNode(t, t.TempDir(), startCertified(t, dir, page, address, false).flags(values{"addr": address, "oidc-only": "on", "registration": "open"}))
+	if status := callAPI(t, n, "", "POST", "/register", jsonObject{"username": "eve", "password": "correct horse"}, nil); status != 403 {
+		t.Errorf("registering with a password returns %d", status)
+	}
+	for _, fragment := range []string{"", "#invite=" + n.setup} {
+		w := browsertest.OpenLight(t, "ada", page+"/"+fragment)
+		w.Until("be offered only the provider", `document.querySelector(".provider button") && !document.querySelector("input[type=password]")`)
+	}
+}

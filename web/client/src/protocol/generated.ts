@@ -27,6 +27,8 @@ export interface Account {
   last_sign_in_at?: string;
   /** The subject of another backend's JWTs that sign in to it */
   sub?: string;
+  /** It is disabled only until its identity provider confirms it at a sign-on */
+  suspended?: boolean;
 }
 
 /** A change of an account. Absent fields stay as they are */
@@ -289,7 +291,7 @@ export interface Attachment {
 export interface AuditEntry {
   id: string;
   at: string;
-  /** The operationId of the route under /admin without that word, in snake case, such as add_ban. Moderators' actions have the same names */
+  /** The operationId of the route under /admin without that word, in snake case, such as add_ban. Moderators' actions have the same names. Those of the identity provider begin with provider_ */
   action: string;
   /** Absent: the operator */
   by?: string;
@@ -2076,7 +2078,7 @@ export interface OwnAccount {
   managed: boolean;
   /** A verified address gets digests; absent if the server sends none */
   digest?: boolean;
-  /** What the server's settings do not let you do: rename, delete_account, delete_messages */
+  /** What the server's settings do not let you do: rename, delete_account, delete_messages, choose_name */
   forbidden?: string[];
   /** Of the addresses that you may add; absent: any */
   mail_domains?: string[];
@@ -2818,6 +2820,7 @@ export interface SeenState {
 
 /** Lists the settings to change */
 export interface SelfServiceChange {
+  choose_name?: "everyone" | "members" | "local" | "nobody";
   delete_account?: "everyone" | "members" | "local" | "nobody";
   delete_messages?: "everyone" | "members" | "local" | "nobody";
   mail_domains?: string;
@@ -2833,6 +2836,8 @@ export interface SelfServiceSettings {
   delete_messages: "everyone" | "members" | "local" | "nobody";
   /** Of the addresses that people may add, separated by commas; empty: any */
   mail_domains: string;
+  /** Change their display name; the others get it from single sign-on */
+  choose_name?: "everyone" | "members" | "local" | "nobody";
 }
 
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */
