@@ -119,7 +119,7 @@ func TestNativeClient(t *testing.T) {
 		}
 		s.post(revokePath, "token="+tokens.Access)
 		log, _, err := s.AuditEntries(core.ID{}, 2)
-		if s.Must(err); log[0].Action != "revoke_grant" || log[1].Action != "add_grant" || log[1].By != ann.User || log[1].Details["url"] != host {
+		if s.Must(err); log[0].Action != "revoke_grant" || log[1].Action != "add_grant" || log[1].By != ann.User || log[1].Details["host"] != host {
 			t.Errorf("the audit log has %+v", log)
 		}
 	}

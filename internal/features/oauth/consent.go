@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 
 	oautherrors "github.com/go-oauth2/oauth2/v4/errors"
 	"github.com/go-oauth2/oauth2/v4/server"
@@ -162,7 +163,7 @@ func consent(ctx context.Context, c *feature.Call, in NewGrant) (out MadeGrant, 
 		exchange{Client: hash(a.ClientID), Redirect: hash(a.RedirectURI), Challenge: a.CodeChallenge},
 	}
 	defer email.Watch(ctx, c.Engine, c.Who.User, waysIn)()
-	ctx = core.Auditing(ctx, c.Who, core.AuditEntry{Action: "add_grant", User: c.Who.User, Details: map[string]string{"url": g.Host, "scope": g.scope()}})
+	ctx = core.Auditing(ctx, c.Who, core.AuditEntry{Action: "add_grant", User: c.Who.User, Details: map[string]string{"host": g.Host, "read_only": strconv.FormatBool(!g.Write)}})
 	var id core.ID // the write may outlast the request
 	c.Receipt, err = c.Engine.WriteSized(ctx, core.WriteOverhead+core.MaxRecordValue, func(b *core.Batch) (err error) {
 		id, err = addGrant(c.Engine, b, c.Who, g)

@@ -53,6 +53,8 @@ const labels = (): Texts => ({
   slow_mode_s: words.slowMode,
   topic: common.topic,
   url: words.url,
+  host: words.url,
+  read_only: common.grants.onlyReads,
   username: common.username,
   uses: words.uses,
   direct: words.directMessage,
