@@ -75,3 +75,11 @@ func Lifetime(seconds int64) (time.Duration, error) {
 
 // MaxNamed is the most users that one request may name. It bounds the lookups.
 const MaxNamed = 100
+
+// BoolParam returns a parameter of a query that is false by default.
+func BoolParam(q url.Values, name string) (bool, error) {
+	if q.Has(name) && q.Get(name) != "true" && q.Get(name) != "false" {
+		return false, Invalid(name, "malformed", name+" must be true or false")
+	}
+	return q.Get(name) == "true", nil
+}

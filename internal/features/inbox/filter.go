@@ -33,19 +33,12 @@ type filter struct {
 	rooms  []core.ID
 }
 
-func parseBool(q url.Values, name string) (bool, error) {
-	if q.Has(name) && q.Get(name) != "true" && q.Get(name) != "false" {
-		return false, feature.Invalid(name, "malformed", name+" must be true or false")
-	}
-	return q.Get(name) == "true", nil
-}
-
 func parseFilter(q url.Values) (f filter, err error) {
 	f.state = q.Get("state")
 	if q.Has("state") && f.state != stateOpen && f.state != stateClosed {
 		return f, feature.Invalid("state", "unknown", "state must be open or closed")
 	}
-	if f.unread, err = parseBool(q, "unread"); err != nil {
+	if f.unread, err = feature.BoolParam(q, "unread"); err != nil {
 		return f, err
 	}
 	if q.Has("data") {

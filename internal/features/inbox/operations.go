@@ -102,7 +102,7 @@ func markRead(ctx context.Context, c *feature.Call, in readMark) (feature.None, 
 	if err != nil {
 		return feature.None{}, err
 	}
-	keepMark, err := parseBool(c.Query, keepUnread.Name)
+	keepMark, err := feature.BoolParam(c.Query, keepUnread.Name)
 	if err != nil {
 		return feature.None{}, err
 	}

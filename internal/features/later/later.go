@@ -3,9 +3,11 @@ package later
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
@@ -27,10 +29,10 @@ var Feature = feature.Feature{
 	Records: lifecycle.List(items, chunks, index), Start: start,
 	Operations: []feature.Operation{{
 		ID: "listLater", Access: feature.Account, Summary: "List your scheduled messages and reminders, soonest first",
-		Method: "GET", Path: "/me/later", Paged: true, Handler: feature.Handle(list),
+		Method: "GET", Path: "/me/later", Paged: true, Params: []feature.Parameter{withReminded}, Handler: feature.Handle(list),
 	}, {
 		ID: "addLater", Access: feature.Account, Summary: "Schedule a message or a reminder. You may have 100",
-		Method: "POST", Path: "/me/later", Creates: true, Errors: []core.Code{core.CodeNotFound, core.CodeConflict}, Handler: feature.Handle(add),
+		Method: "POST", Path: "/me/later", Creates: true, Params: []feature.Parameter{keepReminder}, Errors: []core.Code{core.CodeNotFound, core.CodeConflict}, Handler: feature.Handle(add),
 		Example: `{"kind":"reminder","body":"water the plants","in_s":86400,"nonce":"1"}`,
 	}, {
 		ID: "changeLater", Access: feature.Account, Summary: "Change the time or text of a scheduled message or reminder, unless it is due",
@@ -42,6 +44,12 @@ var Feature = feature.Feature{
 	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "One of the user's scheduled messages or reminders was added, changed, deleted or sent", items,
 		func(core.Record[item], bool) *LaterChanged { return &LaterChanged{noticeType} })},
 }
+
+// keepReminder is in the query, because earlier versions refuse a body with an unknown field.
+var (
+	keepReminder = feature.Parameter{Name: "keep", Schema: "type=boolean,default=false", Description: "Keep a reminder for up to 30 days after it has fired, until you delete it or give it a new time"}
+	withReminded = feature.Parameter{Name: "reminded", Schema: "type=boolean,default=false", Description: "Also list the kept reminders that have fired"}
+)
 
 const noticeType = "later_changed"
 
@@ -59,11 +67,12 @@ type LaterItem struct {
 	Room       core.ID   `json:"room,omitzero"`
 	Message    core.ID   `json:"message,omitzero"`
 	ThreadOnly bool      `json:"thread_only,omitempty"`
-	Failure    string    `json:"failure,omitempty"` // why it was not sent. A new time schedules it again
+	Failure    string    `json:"failure,omitempty"`  // why it was not sent. A new time schedules it again
+	Reminded   bool      `json:"reminded,omitempty"` // it has fired, and was kept. A new time snoozes it
 }
 
 func (it item) view() LaterItem {
-	return LaterItem{it.ID, it.Kind, it.At, it.body, it.Room, it.Message, it.ThreadOnly, it.Failure}
+	return LaterItem{it.ID, it.Kind, it.At, it.body, it.Room, it.Message, it.ThreadOnly, it.Failure, it.Reminded}
 }
 
 // LaterList is a page of scheduled messages and reminders.
@@ -91,8 +100,10 @@ func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) 
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (LaterList, error) {
 	all, err1 := itemsOf(c.Engine, c.Who.User)
-	page, err2 := feature.Cut(c, all, func(it LaterItem) (core.Time, core.ID) { return math.MaxInt64 - it.At, it.ID })
-	return feature.NewList(page, c.Next), cmp.Or(err1, err2)
+	reminded, err2 := feature.BoolParam(c.Query, withReminded.Name)
+	all = slices.DeleteFunc(all, func(it LaterItem) bool { return it.Reminded && !reminded })
+	page, err3 := feature.Cut(c, all, func(it LaterItem) (core.Time, core.ID) { return math.MaxInt64 - it.At, it.ID })
+	return feature.NewList(page, c.Next), cmp.Or(err1, err2, err3)
 }
 
 // LaterChange is what changes of a scheduled message or reminder.
@@ -122,10 +133,11 @@ var (
 func add(ctx context.Context, c *feature.Call, in NewLaterItem) (LaterItem, error) {
 	room, err1 := feature.IDField("room", in.Room)
 	message, err2 := feature.IDField("message", in.Message)
-	if err := cmp.Or(err1, err2, core.CheckText("nonce", in.Nonce, 0, 64)); err != nil {
+	keep, err3 := feature.BoolParam(c.Query, keepReminder.Name)
+	if err := cmp.Or(err1, err2, err3, core.CheckText("nonce", in.Nonce, 0, 64)); err != nil {
 		return LaterItem{}, err
 	}
-	it := item{Kind: in.Kind, Room: room, Message: message, ThreadOnly: in.ThreadOnly, Nonce: c.Engine.TokenID()}
+	it := item{Kind: in.Kind, Room: room, Message: message, ThreadOnly: in.ThreadOnly, Nonce: c.Engine.TokenID(), Keep: keep && in.Kind == kindReminder}
 	if it.ID = it.Nonce; in.Nonce != "" {
 		it.ID = core.DerivedID("later of "+c.Who.User.String(), in.Nonce)
 	}
@@ -137,6 +149,12 @@ func add(ctx context.Context, c *feature.Call, in NewLaterItem) (LaterItem, erro
 			return LaterItem{}, feature.Invalid("page_url", "malformed", "page_url must be the page's address, such as https://chat.example.org/")
 		}
 		it.Link = fmt.Sprintf("%s#/room/%s/%s", in.PageURL, room, message)
+	}
+	if out, err := store(ctx, c, it, in.LaterChange); !errors.Is(err, core.ErrRecordLimit) {
+		return out, err
+	}
+	if err := c.Update(ctx, func(u *core.Update) error { return removeOldestReminded(u, c.Who.User) }); err != nil {
+		return LaterItem{}, err
 	}
 	return store(ctx, c, it, in.LaterChange)
 }
@@ -184,7 +202,7 @@ func (it *item) setTime(e *core.Engine, in LaterChange) error {
 	default:
 		return nil
 	}
-	it.Due, it.Failure = it.At, ""
+	it.Due, it.Failure, it.Reminded = it.At, "", false
 	return nil
 }
 
@@ -203,6 +221,8 @@ func (it *item) check(e *core.Engine, who *core.Identity) (err error) {
 		return feature.Invalid("body", "too_long", fmt.Sprintf("a message may have at most %d bytes", limit))
 	case it.Kind == kindReminder && e.AppMode():
 		return errInApp
+	case it.Keep && !it.Version.IsZero() && core.IsVisible(it.body): // a note can be snoozed after its subject is gone
+		return core.CheckText("body", it.body, 0, maxNote)
 	case it.Kind == kindReminder:
 		return cmp.Or(core.CheckText("body", it.body, 0, maxNote), it.checkSubject(e, who))
 	}

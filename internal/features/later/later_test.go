@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -199,6 +200,47 @@ func TestReminders(t *testing.T) {
 	}
 	x.pass(31 * 24 * time.Hour)
 	x.nothingIsLeft()
+}
+
+func TestKeptReminder(t *testing.T) {
+	x := newTeam(t)
+	const alarm = "Your reminder is due."
+	subject := x.AddPost(x.Ann, x.Tea, "the invoice")
+	page := feature.Call{Who: x.Bob, Query: url.Values{"keep": {"true"}, "reminded": {"true"}}}
+	x.Do(page, "addLater", x.message("a message is never kept"))
+	page.Object = x.IDIn(x.Do(page, "addLater", fmt.Sprintf(`{"kind":"reminder","room":"%s","message":"%s","body":"pay","in_s":60,"page_url":"https://chat.example.org/"}`, x.Tea, subject.ID)))
+	x.Succeeds(x.Delete(t.Context(), x.Ann, x.Tea, subject.ID))
+	x.pass(2 * time.Hour)
+	x.Do(page, "changeLater", `{"body":"pay now"}`)
+	x.pass(2 * time.Hour)
+	x.has(x.notes(), "pay", alarm)
+	x.Shows(page, "listLater", `"reminded":true`, true)
+	x.Shows(page, "listLater", "never kept", false)
+	x.Shows(enginetest.As(x.Bob), "listLater", "pay", false)
+
+	x.Do(page, "changeLater", `{"in_s":60}`)
+	x.Shows(page, "listLater", "reminded", false)
+	x.pass(time.Hour)
+	x.Shows(page, "listLater", `"reminded":true`, true)
+	x.pass(31 * 24 * time.Hour)
+	x.has(x.notes(), "pay", alarm, "pay now", alarm)
+	x.nothingIsLeft()
+	x.Refused(feature.Call{Who: x.Bob, Query: url.Values{"keep": {"yes"}}}, "addLater", x.message("a"), core.CodeInvalidField)
+}
+
+func TestRemindedGivesWay(t *testing.T) {
+	x := newTeam(t)
+	page := feature.Call{Who: x.Bob, Query: url.Values{"keep": {"true"}, "reminded": {"true"}}}
+	x.Do(page, "addLater", `{"kind":"reminder","body":"newer","in_s":600}`)
+	x.Do(page, "addLater", `{"kind":"reminder","body":"older","in_s":60}`)
+	x.pass(time.Hour)
+	for range 99 {
+		x.add(x.message("a"))
+	}
+	x.Shows(page, "listLater", "older", false)
+	x.Shows(page, "listLater", "newer", true)
+	x.add(x.message("a"))
+	x.Refused(page, "addLater", x.message("a"), core.CodeConflict)
 }
 
 func TestPacing(t *testing.T) {

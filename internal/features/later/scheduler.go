@@ -20,9 +20,9 @@ const (
 	perUser, perRoom, perPass = 5, 10, 500
 	workers                   = 10 // whose writes share commits
 
-	minRetry   = 5 * time.Second
-	maxLate    = 23 * time.Hour // nodes merge posts with one nonce only within a day
-	keepFailed = 30 * 24 * time.Hour
+	minRetry  = 5 * time.Second
+	maxLate   = 23 * time.Hour      // nodes merge posts with one nonce only within a day
+	keepEnded = 30 * 24 * time.Hour // an item that has failed or reminded
 
 	notSentData = `{"klatch":{"event":"not_sent"}}`
 )
@@ -84,14 +84,15 @@ func dueEntries(e *core.Engine) (map[core.ID][]entry, error) {
 	}
 }
 
-// fire sends an entry's item, and then removes it, postpones it or marks it as failed.
+// fire sends an entry's item, and then removes it, postpones it or marks it as failed or reminded.
 func (due entry) fire(ctx context.Context, e *core.Engine) error {
 	it, err := load(e.Store(), due.User, due.ID)
 	if core.IgnoreNotFound(err) != nil {
 		return err
 	}
 	var failed error
-	if it.Version == due.Version && it.Failure == "" {
+	waits := it.Version == due.Version && it.Failure == "" && !it.Reminded
+	if waits {
 		failed = it.send(ctx, e, &core.Identity{User: due.User})
 	}
 	if failed != nil {
@@ -100,11 +101,15 @@ func (due entry) fire(ctx context.Context, e *core.Engine) error {
 		}
 	}
 	newVersion := e.TokenID()
+	stays := waits && failed == nil && it.Keep
+	if stays { // a snooze needs a new nonce, also on a node that does not know Reminded
+		it.Reminded, it.Due, it.Nonce = true, after(e, keepEnded), newVersion
+	}
 	_, err = e.Update(ctx, func(u *core.Update) error {
 		switch stored, _, err := items.GetOf(u, due.User, due.ID.String()); {
 		case err != nil || stored.Version != due.Version:
 			return cmp.Or(err, due.discard(u, due.User))
-		case failed == nil:
+		case failed == nil && !stays:
 			return due.remove(u, due.User)
 		}
 		return it.save(u, due.User, newVersion)
@@ -124,7 +129,7 @@ func (it *item) afterFailure(ctx context.Context, e *core.Engine, user core.ID, 
 	case refusal.Code == core.CodeNotFound:
 		refusal = errGone
 	}
-	it.Due, it.Failure = after(e, keepFailed), feature.Clip(refusal.Message, 300)
+	it.Due, it.Failure = after(e, keepEnded), feature.Clip(refusal.Message, 300)
 	if e.AppMode() || e.Refuses(&core.Identity{User: user}) {
 		return nil
 	}

@@ -33,7 +33,7 @@ var (
 type version struct {
 	ID      core.ID   `json:"id"`
 	Version core.ID   `json:"version"`
-	Due     core.Time `json:"due"` // of the next attempt; after a failure, of the removal
+	Due     core.Time `json:"due"` // of the next attempt; if there is none, of the removal
 	Chunks  int       `json:"chunks"`
 }
 
@@ -51,9 +51,11 @@ type item struct {
 	Message    core.ID   `json:"message,omitzero"`
 	ThreadOnly bool      `json:"thread_only,omitempty"`
 	Link       string    `json:"link,omitempty"` // to the subject of a reminder
-	Nonce      core.ID   `json:"nonce"`          // the same in all versions
+	Nonce      core.ID   `json:"nonce"`          // the same in all versions until it has fired
 	Confirmed  core.Time `json:"confirmed"`      // when the user last changed it
 	Failure    string    `json:"failure,omitempty"`
+	Keep       bool      `json:"keep,omitempty"`
+	Reminded   bool      `json:"reminded,omitempty"`
 
 	body string
 }
@@ -110,4 +112,15 @@ func (v version) discard(u *core.Update, user core.ID) (err error) {
 
 func (v version) remove(u *core.Update, user core.ID) error {
 	return cmp.Or(items.Remove(u, core.OfUser(user), v.ID.String()), v.discard(u, user))
+}
+
+// removeOldestReminded makes room in a user's list, if that has a reminder that has fired.
+func removeOldestReminded(u *core.Update, user core.ID) error {
+	all, err := items.List(u, core.OfUser(user))
+	all = slices.DeleteFunc(all, func(r core.Record[item]) bool { return !r.Value.Reminded })
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	oldest := slices.MinFunc(all, func(a, b core.Record[item]) int { return cmp.Compare(a.Value.At, b.Value.At) })
+	return oldest.Value.remove(u, user)
 }

@@ -1476,6 +1476,8 @@ export interface LaterItem {
   /** Why it was not sent. A new time schedules it again */
   failure?: string;
   message?: string;
+  /** It has fired, and was kept. A new time snoozes it */
+  reminded?: boolean;
   room?: string;
   thread_only?: boolean;
 }
