@@ -206,3 +206,39 @@ func TestActivityList(t *testing.T) {
 	ada.hasBadges(room, "", "")
 	ada.Until("have told the server", `fetch("/api/v1/activity").then((r) => r.json()).then((a) => !a.items.some((e) => e.unread))`)
 }
+
+// "Mark all as read" is one call, so a reload cannot end it halfway. Offline, the markers wait.
+func TestActivityReadAll(t *testing.T) {
+	t.Parallel()
+	ada, n, a, bob, room := cafe(t)
+	say(bob, room, "@ada marked")
+	ada.act("@Ada Lovelace marked", "Mark as unread")
+	a.hasPreferences("read_up_to")
+	ada.openActivity()
+	ada.reads("activity-text", "marked")
+	var root string
+	for range 25 {
+		root = say(a, room, "question")
+		bob.reply(room, root, "answer")
+	}
+	say(bob, room, "@ada look")
+	say(bob, bob.directWith("ada"), "hello")
+	ada.reads("activity-badge", "28")
+	isRead := func() {
+		t.Helper()
+		ada.hasBadges(room, "", "")
+		ada.untilGet("/activity", `!s.items.some((e) => e.unread)`)
+	}
+	ada.recordRequests()
+	ada.Click("Mark all as read")
+	isRead()
+	ada.Until("have made one call", `sent.map((s) => s.type === "http" ? s.paths[0] : s.type).filter((s) => s.includes("read")).join() === "/me/read"`)
+
+	bob.reply(room, root, "another")
+	ada.hasBadges(room, "1", "1")
+	n.kill()
+	ada.Click("Mark all as read")
+	ada.hasBadges(room, "", "")
+	n.start(t)
+	isRead()
+}

@@ -57,7 +57,7 @@ func TestAppModeHidesProfiles(t *testing.T) {
 	n.kill()
 	n.flags = []string{"--app-mode", "on"}
 	n.start(t)
-	ada.Until("be offered those that work", `%s === "SavedScheduledNotifications"`, places)
+	ada.Until("be offered those that work", `%s === "LaterNotifications"`, places)
 	ada.Click("Settings")
 	ada.Until("change only the avatar", `document.querySelector("dialog .person") && !document.querySelector("[name=display_name], [name=title], [name=status], [name=time_zone]")`)
 }

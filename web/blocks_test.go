@@ -36,7 +36,7 @@ func TestBlock(t *testing.T) {
 	ada.Click("Bob Kahn")
 	ada.Click("Message")
 	ada.Until("be alone with him", `document.querySelector("[data-testid=room-title]")?.textContent === "Bob Kahn"`)
-	ada.Until("see their username, which nobody can copy", `document.querySelector("[data-testid=room-subtitle]").textContent === "@bob" && document.querySelector("[data-testid=room-link][title='@bob']")`)
+	ada.Until("see their username, which nobody can copy", `document.querySelector("[data-testid=room-subtitle]").textContent === "@bob" && document.querySelector("[data-testid=room-link][title$='@bob']")`)
 	ada.Click("Room settings")
 	ada.Click("Leave room")
 	ada.Until("be asked", `document.querySelector("dialog").textContent.includes("Leave \u2068Bob Kahn\u2069?")`)

@@ -36,7 +36,7 @@ var editedDialogs = map[string][]editedDialog{
 		{"sidebar/Categories", "room menu > Move to category > Edit categories > Rename Drinks", "name"},
 		{"later/RemindMe", "message hello: Remind me", "body"},
 		{"later/SendLater", "More options > Send later", "body"},
-		{"later/EditScheduled", "Scheduled > Edit", "body"},
+		{"later/EditScheduled", "Later > Edit", "body"},
 	},
 	"settings": {
 		{"rooms/RoomSettings rooms/General", "Room settings", "private"},

@@ -1,4 +1,4 @@
-// Gives src/features/emoji/emoji-list.ts the emoji of emojibase-data as the module virtual:emoji: a line an emoji, with the names
+// Gives src/text/standard-emoji.ts the emoji of emojibase-data as the module virtual:emoji: a line an emoji, with the names
 // that Slack and GitHub have for it; an empty line between groups. A comma and its lightest skin tone may follow an emoji.
 
 import { createRequire } from "node:module";

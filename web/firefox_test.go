@@ -88,7 +88,7 @@ func composeInFirefox(ada *browsertest.Firefox, bob *caller, room string) {
 	ada.Click("More options")
 	ada.Click("Send later")
 	ada.Click("Schedule")
-	ada.Click("Scheduled")
+	ada.Click("Later")
 	ada.Click("Send now")
 	ada.Until("hide the spoiler", `!document.querySelector(".row.sent:has(.spoiler)").innerText.includes("decaf")`)
 	ada.ClickOn(`document.querySelector(".row.sent .spoiler")`)

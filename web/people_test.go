@@ -126,7 +126,7 @@ func TestSavedAndNotes(t *testing.T) {
 	ada.reads("room-title", "Notes to self")
 	ada.Say("buy milk")
 	ada.Sees("buy milk")
-	ada.Click("Saved")
+	ada.Click("Later")
 	ada.reads("saved", "the recipe")
 	bob.call("PATCH", "/rooms/"+room+"/messages/"+id, map[string]any{"body": "a better recipe"}, nil)
 	ada.reads("saved", "a better recipe")
@@ -134,8 +134,8 @@ func TestSavedAndNotes(t *testing.T) {
 	ada.ClickOn(`document.querySelector("[data-testid=saved] .pin")`)
 	ada.Sees("a better recipe")
 	ada.Run(chromedp.Reload())
-	ada.Click("Saved")
-	ada.Click("Remove from saved")
+	ada.Click("Later")
+	ada.Click("Done")
 	ada.Until("have none", `document.querySelector(".side-panel").textContent.includes("Only you see this list")`)
 }
 

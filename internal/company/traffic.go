@@ -66,7 +66,7 @@ const (
 	history  = newest + "&details=true"
 	members  = "/rooms/{room}/members?limit={rows}&details=true"
 	ofRoom   = "/rooms/{room}/rights /rooms/{room}/pins " + members
-	ofPerson = "/me/preferences /me/blocks /me/categories /me/seen /me/rights /me/saved?limit=1 /me/pause /community /people?ids={me}"
+	ofPerson = "/me/preferences /me/blocks /me/categories /me/seen /me/rights /me/saved?limit=1 /me/pause /me/later?limit=100&reminded=true /community /people?ids={me}"
 )
 
 // In a large room, the page reads the names in its cached messages again, and SortedRows is the value of {rows}.

@@ -59,7 +59,7 @@ export const en = {
   noReader: "Nobody would read a reply.",
   cannotPost: "You can’t send messages here.",
   reminded: "Your reminder is due.",
-  scheduledNotSent: "A scheduled message was not sent. Find it under Scheduled.",
+  scheduledNotSent: "A scheduled message was not sent. Find it under Later.",
   alone: { notes: "Notes to self", alerts: "Moderation alerts", disabled: "Disabled account", deleted: "Deleted account" },
   linkedMessage: "Linked message",
   showSpoiler: "Show spoiler",
@@ -144,6 +144,8 @@ export const en = {
 
   /** What the server refuses, by its codes for it. Its own sentences are in English, and say more. */
   refused: {} as Readonly<Record<string, string>>,
+  /** The same for whole sentences of the server: see reasons.ts. */
+  reasons: {} as Readonly<Record<string, string>>,
 
   /** What to do about a failure, where the server's own words do not say it. */
   errors: {

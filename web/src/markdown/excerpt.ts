@@ -14,6 +14,9 @@ export interface Piece {
 const open = "\ua7f7";
 const close = "\ua7fa";
 
+/** A word that was found in the name of an emoji marks the whole emoji. */
+const markedShortcode = new RegExp(`(?<!\\w)(:[\\w+-]*)${open}([\\w+-]+)${close}([\\w+-]*:)(?!\\w)`, "g");
+
 const lead = 60; // characters before the first found word
 const most = 240;
 
@@ -31,7 +34,7 @@ export function excerpt(body: string, all: readonly (readonly [number, number])[
     at = end;
   }
   marked += text.slice(at);
-  const read = pieces(oneLine(marked));
+  const read = pieces(oneLine(marked.replace(markedShortcode, `${open}$1$2$3${close}`)));
   const hidden = marks.length > 0 && !read.some((p) => p.found); // it is in the address of a link
   return shortened(hidden ? pieces(marked.replace(/\s+/g, " ")) : read);
 }

@@ -27,12 +27,16 @@ import { contained } from "../text/isolate.ts";
 import { memo } from "../text/memo.ts";
 import { parseBlocks } from "./blocks.ts";
 import { linkedMessage } from "./message-link.ts";
+import { withStandardEmoji } from "./shortcodes.tsx";
 import type { Block, Inline, Item } from "./tree.ts";
 
 export const markdown: (body: string) => readonly Block[] = memo(parseBlocks, 500);
 
-/** A body as one line of text, for quotes and notices. */
-export const plain: (body: string) => string = memo((body) => contained(cut(oneLine(body))), 500);
+const shortLine = (body: string): string => contained(cut(oneLine(body)));
+const knownLine = memo(shortLine, 500);
+
+/** A body as one line of text, for quotes and notices. One with :emoji: changes when their names load. */
+export const plain = (body: string): string => (/:[\w+-]+:/.test(body) ? shortLine(body) : knownLine(body));
 
 /** The same whole, for those who shorten it themselves. */
 export function oneLine(body: string): string {
@@ -80,5 +84,5 @@ export const spoilerMask = "▒▒▒";
 export const isBareMessageLink = (n: Inline): boolean => !import.meta.env.WIDGET && n.kind === "link" && !!linkedMessage(n.href) && n.children.every((c) => c.kind === "text" && c.text === n.href);
 
 function flatInline(nodes: readonly Inline[]): string {
-  return nodes.map((n) => (n.kind === "spoiler" ? spoilerMask : isBareMessageLink(n) ? words.linkedMessage : "children" in n ? flatInline(n.children) : n.text)).join("");
+  return nodes.map((n) => (n.kind === "spoiler" ? spoilerMask : isBareMessageLink(n) ? words.linkedMessage : "children" in n ? flatInline(n.children) : n.kind === "text" ? withStandardEmoji(n.text) : n.text)).join("");
 }

@@ -10,6 +10,7 @@ import { followCategories } from "./categories-loader.ts";
 import { Colleagues } from "./colleagues.ts";
 import { followCommunity } from "./community-loader.ts";
 import { followDeadEdits } from "./dead-edits.ts";
+import { LaterItems } from "./later.ts";
 import { MemberLists } from "./member-lists.ts";
 import { MessageDetails } from "./message-details.ts";
 import { Personal } from "./personal.ts";
@@ -65,6 +66,7 @@ function followBlocks(core: ClientCore): void {
 export function connected(core: ClientCore): void {
   core.part(Colleagues).refresh(core.store.myId); // the sidebar shows the user's status
   void core.part(Personal).connected();
+  void core.part(LaterItems).refresh();
   // Direct rooms need their members, presence and markers, and a phone's home screen shows each room's last message.
   const excerpts = route.peek().kind === "home" && phoneScreen().matches;
   const rooms = core.store.rooms.joined.peek().filter((r) => r.direct || (excerpts && r.last));

@@ -8,13 +8,24 @@ export function errorText(e: unknown): string {
   if (e instanceof ServerError) {
     const known: Readonly<Record<string, string>> = { ...words.refused, ...words.errors, ...(words as Partial<Words>).uploadErrors }; // those load with whatever uploads
     if (e.fields[0]?.code === "factor_missing") return (words as Partial<Words>).factors?.missing ?? e.message;
-    return known[e.code] ?? known[e.fields[0]?.code ?? ""] ?? (import.meta.env.WIDGET ? inAppTerms(e.message) : e.message);
+    return known[e.code] ?? translated(e.message) ?? known[e.fields[0]?.code ?? ""] ?? reasonText(e.message);
   }
   return e instanceof Error ? e.message : String(e);
 }
 
+const amount = /\d[\d.hms]*(?: [KMGT]iB)?/g; // a number, a duration or a size
+
+/** Looks up a sentence of the server: see i18n/reasons.ts. */
+function translated(reason: string): string | undefined {
+  const [key, amounts] = [reason.replace(amount, "#"), reason.match(amount)];
+  return Object.hasOwn(words.reasons, key) ? words.reasons[key]!.replace(/#/g, () => amounts?.shift() ?? "") : undefined;
+}
+
+/** Returns the server's reason for a failure in the user's language. An unknown one, as from a moderation hook, keeps its own. */
+export const reasonText = (reason: string): string => translated(reason) ?? (import.meta.env.WIDGET ? inAppTerms(reason) : reason);
+
 /** Rewords an error of the server for the widget, whose users know no rooms. */
-export const inAppTerms = (text: string): string => text.replace(/\broom(?=s?\b)/g, "conversation");
+const inAppTerms = (text: string): string => text.replace(/\broom(?=s?\b)/g, "conversation");
 
 /** The server's words for people start small and end without a stop. */
 export function sentence(s: string): string {

@@ -29,6 +29,9 @@ function kept<T extends string>(key: string, values: readonly T[]): Signal<T> {
   return s;
 }
 
+/** Applies a stored width in pixels. Anything else restores the default. */
+export const showSidebarWidth = (width: string | null): void => document.documentElement.style.setProperty("--sidebar", Number(width) > 0 ? `${width}px` : "");
+
 /** Makes the document as it is liked, from now on. Other tabs follow. */
 export function followPreferences(): void {
   const root = document.documentElement;
@@ -37,7 +40,9 @@ export function followPreferences(): void {
     else root.dataset["theme"] = theme.value;
   });
   effect(() => void (root.dataset["density"] = density.value));
+  showSidebarWidth(remembered("sidebar-width"));
   window.addEventListener("storage", (e) => {
+    if (e.key === storedAs("sidebar-width")) showSidebarWidth(e.newValue);
     if (e.key === storedAs("theme")) theme.value = themes.find((t) => t === e.newValue) ?? "system";
     if (e.key === storedAs("density")) density.value = densities.find((d) => d === e.newValue) ?? "roomy";
     if (e.key === storedAs("notify") && e.newValue) notifying.value = e.newValue as Switch;

@@ -53,12 +53,13 @@ export interface IconButtonProps<Name = IconName> {
   expanded?: boolean;
   pressed?: boolean;
   controls?: string;
+  tabIndex?: number;
 }
 
 /** A button that shows an icon only, and says what it does. */
-export function IconButton({ name, label, onClick, expanded, pressed, controls }: IconButtonProps) {
+export function IconButton({ name, label, onClick, expanded, pressed, controls, tabIndex }: IconButtonProps) {
   return (
-    <button type="button" class="icon-button" title={label} aria-label={label} aria-expanded={expanded} aria-pressed={pressed} aria-controls={controls} onClick={onClick}>
+    <button type="button" class="icon-button" tabIndex={tabIndex} title={label} aria-label={label} aria-expanded={expanded} aria-pressed={pressed} aria-controls={controls} onClick={onClick}>
       <Icon name={name} />
     </button>
   );

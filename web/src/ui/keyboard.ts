@@ -30,3 +30,6 @@ export function replaceText(input: HTMLInputElement | HTMLTextAreaElement, { fro
   input.setRangeText(by, from, to, "end");
   input.dispatchEvent(new InputEvent("input", { bubbles: true, inputType: "insertReplacementText" }));
 }
+
+/** Returns 1 for the arrow that points in the direction of reading, -1 for its opposite, and else 0. */
+export const inlineStep = (e: KeyboardEvent): number => (+(e.key === "ArrowRight") - +(e.key === "ArrowLeft")) * (document.dir === "rtl" ? -1 : 1);

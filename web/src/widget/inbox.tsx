@@ -5,6 +5,7 @@ import { createFilteredInbox } from "@klatch/client/core";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { eventText } from "../features/timeline/event-text.tsx";
 import { words } from "../i18n/lazy-words.ts";
+import { withCustomEmoji } from "../markdown/shortcodes.tsx";
 import { summary } from "../markdown/summary.ts";
 import { errorText } from "../state/error-text.ts";
 import { shownUnread } from "../state/room-text.ts";
@@ -74,7 +75,7 @@ function Entry({ room: r, unread, people, current, choose }: { room: Conversatio
       <span class="who">
         <strong><bdi>{titleOf(r)}</bdi></strong>
         {people.length > 0 && <span class="partner"><bdi>{people.map((id, i) => [i > 0 && ", ", <span key={id} dir="auto">{chat.names.titleOf(id)}</span>])}</bdi></span>}
-        <span class="handle"><bdi>{last && (last.event === "call" ? eventText(chat, [last]) : chat.withNames(summary(last), last))}</bdi></span>
+        <span class="handle"><bdi>{last && (last.event === "call" ? eventText(chat, [last]) : withCustomEmoji(chat.withNames(summary(last), last)))}</bdi></span>
       </span>
       <span class="facts">
         <time dateTime={r.active_at}>{pastTime(r.active_at)}</time>

@@ -119,7 +119,7 @@ const responses: Record<string, unknown> = {
   preferences: { notifications: {}, rooms: [] },
   blocks: { users: [], rooms: [] },
   people: { items: [{ user: me }] },
-  ...Object.fromEntries(["categories", "seen", "pause", "community", "retention", "groups", "emoji"].map((name) => [name, { items: [] }])),
+  ...Object.fromEntries(["categories", "seen", "later", "pause", "community", "retention", "groups", "emoji"].map((name) => [name, { items: [] }])),
 };
 
 function respond(path: string): object {
@@ -178,7 +178,7 @@ async function open(view: (typeof views)[number]) {
   chat.client.core.part(InboxLoader).watch();
   render(<App chat={chat} />, page);
   await settle();
-  page.querySelector<HTMLElement>({ members: "[aria-controls=members][aria-expanded=false]", pins: ".pins-button", saved: ".places button:nth-child(2)" }[view as string] ?? "none")?.click();
+  page.querySelector<HTMLElement>({ members: "[aria-controls=members][aria-expanded=false]", pins: ".pins-button", saved: "[data-testid=later-link]" }[view as string] ?? "none")?.click();
   await settle();
   expect(page.querySelector(`[data-testid=${view}]`)).not.toBeNull();
   const sent = (): unknown[] => [...server.requests.splice(0), ...server.socket.sent.splice(0).filter((f) => !["read", "read_thread", "ping"].includes(f.type))];

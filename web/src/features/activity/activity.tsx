@@ -4,6 +4,7 @@ import { activityKey, type ActivityEntry, type Message, type Room } from "@klatc
 import type { ActivityLoader } from "@klatch/client/core";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
@@ -17,6 +18,7 @@ import { fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { eventText } from "../timeline/event-text.tsx";
+import { markActivityRead } from "./read-all.ts";
 
 const loadAhead = 600; // pixels before the end
 const keepPages = 60_000; // after the view is left
@@ -31,9 +33,7 @@ export function Activity() {
   const direct = chat.roomPreferences.unreadDirect.value;
   const title = useRef<HTMLHeadingElement>(null);
   const readAll = (): void => {
-    for (const e of activity!.entries.peek()) if (e.unread) activity!.readEntry(e);
-    for (const { unread, message } of activity!.entries.peek()) if (unread && chat.reading.peek()?.markOf(message.room)) chat.reading.peek()!.markRead(message.room);
-    for (const r of direct) chat.reading.peek()?.markRead(r.id);
+    void markActivityRead(chat, activity!);
     title.current?.focus(); // the button disappears
   };
   useLayoutEffect(() => void (document.activeElement?.closest(".activity") ?? title.current?.focus()), []);
@@ -159,10 +159,10 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
           </div>
           <p class="reason" hidden={m.event === "call"}>
             <Icon name={named ? "at" : "reply"} />
-            {root ? words.inThread(isolated(textOf(chat, root))) : m.reply_to ? words.mentionInThread : words.mentionInRoom}
+            {root ? withCustomEmoji(words.inThread(isolated(textOf(chat, root)))) : m.reply_to ? words.mentionInThread : words.mentionInRoom}
           </p>
           <p class="text" dir="auto" data-testid="activity-text">
-            {textOf(chat, m)}
+            {withCustomEmoji(textOf(chat, m))}
           </p>
         </div>
         {e.unread && (
@@ -199,7 +199,7 @@ function DirectEntry({ chat, room: r, withText }: { chat: Chat; room: Room; with
             )}
           </div>
           <p class="text" dir="auto">
-            {text || words.newMessages(timeline)}
+            {withCustomEmoji(text || words.newMessages(timeline))}
           </p>
         </div>
         <span class="badge named" role="img" aria-label={words.unread(count, false)}>

@@ -40,13 +40,13 @@ export function ActivityLink() {
   return (
     <>
       <li>
-        <a href={unreadHref} class={roomPreferences.unread.value > 0 ? "unread" : ""} aria-current={"unread" in route.value ? "page" : undefined} data-testid="unread-link">
+        <a href={unreadHref} title={words.unreadView} class={roomPreferences.unread.value > 0 ? "unread" : ""} aria-current={"unread" in route.value ? "page" : undefined} data-testid="unread-link">
           <Icon name="inbox" />
           <span class="title">{words.unreadView}</span>
         </a>
       </li>
       <li>
-        <a href={activityHref} class={unread > 0 ? "unread" : ""} aria-current={route.value.kind === "activity" && !route.value.unread ? "page" : undefined} data-testid="activity-link">
+        <a href={activityHref} title={words.activity} class={unread > 0 ? "unread" : ""} aria-current={route.value.kind === "activity" && !route.value.unread ? "page" : undefined} data-testid="activity-link">
           <Icon name="at" />
           <span class="title">{words.activity}</span>
           {unread > 0 && (

@@ -1,6 +1,7 @@
 import type { ReportedMessage, Right, User } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
+import { withAllEmoji } from "../../markdown/shortcodes.tsx";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { mayOnServer } from "../../state/rights.ts";
@@ -52,7 +53,7 @@ function row(chat: Chat, { message: m, room, reports, users, rights }: Reported)
     body: (
       <div class="report">
         <blockquote dir="auto">
-          {m.deleted ? <i>{words.withdrawn}</i> : m.body}
+          {m.deleted ? <i>{words.withdrawn}</i> : withAllEmoji(m.body)}
           {m.attachments?.map((a) => (
             <div key={a.id}>
               <a href={a.url} target="_blank" rel="noopener noreferrer">
@@ -66,7 +67,7 @@ function row(chat: Chat, { message: m, room, reports, users, rights }: Reported)
             <p>
               <span class="soft">{words.reportedBy(isolated(nameOf(r.by)))}{r.reason && ":"}</span> <bdi>{r.reason}</bdi>
             </p>
-            {r.body && <blockquote dir="auto">{m.deleted ? r.body : words.beforeEdit(r.body)}</blockquote>}
+            {r.body && <blockquote dir="auto">{withAllEmoji(m.deleted ? r.body : words.beforeEdit(r.body))}</blockquote>}
           </div>
         ))}
         {readable && !m.deleted && <a href={messageHref(m)}>{words.showInRoom}</a>}

@@ -2,6 +2,7 @@ import { buttonsOf, type Button, type Message } from "@klatch/client";
 import { BotCalls } from "@klatch/client/core";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { linkAttributes } from "../../markdown/linked-text.tsx";
+import { withAllEmoji } from "../../markdown/shortcodes.tsx";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { can } from "../../state/rights.ts";
@@ -36,7 +37,7 @@ export function Buttons({ message: m }: { message: Message }) {
           {buttons.map((b, i) =>
             b.url ? (
               <a key={i} {...linkAttributes(b.url)} title={b.url} data-style={b.style} data-testid="bot-link">
-                <bdi>{b.label}</bdi>
+                <bdi>{withAllEmoji(b.label)}</bdi>
                 <Icon name="link" />
               </a>
             ) : (
@@ -60,7 +61,7 @@ function ValueButton({ button: b, busy, press }: { button: Button; busy: boolean
   const click = (e: MouseEvent): void => void (e.detail < 2 && press?.(b.value!));
   return (
     <button ref={element} type="button" aria-disabled={!press || undefined} aria-busy={busy || undefined} onClick={click} data-style={b.style} data-value={b.value} data-testid="bot-button">
-      <bdi>{b.label}</bdi>
+      <bdi>{withAllEmoji(b.label)}</bdi>
     </button>
   );
 }

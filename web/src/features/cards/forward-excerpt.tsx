@@ -2,6 +2,7 @@ import type { Message } from "@klatch/client";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { linkedMessage, splitForward } from "../../markdown/message-link.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import { useChat } from "../../state/context.ts";
 import type { MessageRef } from "../../state/message-details.ts";
@@ -21,7 +22,7 @@ function Original({ of }: { of: MessageRef }) {
   if (!m || m.deleted || chat.hides(m)) return <p>{words.linkedMessage}</p>;
   return (
     <p>
-      <i>{words.forwardedFrom(isolated(chat.names.titleOf(m.user)))}</i> <bdi>{chat.withNames(summary(m), m)}</bdi>
+      <i>{words.forwardedFrom(isolated(chat.names.titleOf(m.user)))}</i> <bdi>{withCustomEmoji(chat.withNames(summary(m), m))}</bdi>
     </p>
   );
 }

@@ -6,6 +6,7 @@ import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { linkedMessage, splitForward } from "../../markdown/message-link.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
@@ -57,7 +58,7 @@ export function Forward({ message: m }: { message: Message }) {
   if (access === "unknown") fields.push({ name: "copy", type: "checkbox", label: words.sendCopy, hint: words.guestsNeedCopy });
   return (
     <Dialog title={words.forward} kind="forward">
-      <p class="body" dir="auto">{chat.withNames(summary(m), m)}</p>
+      <p class="body" dir="auto">{withCustomEmoji(chat.withNames(summary(m), m))}</p>
       {to ? (
         <div class="forward-to">
           {words.forwardTo} <bdi>{to.sign === "@" ? to.text : to.sign + to.label}</bdi>

@@ -6,6 +6,7 @@ import { signal, untracked, useComputed, useSignal, useSignalEffect, type Signal
 import type { RefObject } from "preact";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
@@ -248,7 +249,7 @@ function Note({ room, place, cancel }: { room: string; place: string; cancel: ()
         <span>{edit ? words.editing : `${words.inReplyTo} ${words.earlierMessage}`}</span>
       ) : (
         <span>
-          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.user)))}</bdi> <bdi class="soft">{chat.withNames(summary(m), m)}</bdi>
+          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.user)))}</bdi> <bdi class="soft">{withCustomEmoji(chat.withNames(summary(m), m))}</bdi>
         </span>
       )}
       <IconButton name="close" label={words.cancel} onClick={cancel} />

@@ -1,17 +1,12 @@
 // The emoji there are to choose from, found by parts of their names.
 
-import data from "virtual:emoji";
 import { words } from "../../i18n/lazy-words.ts";
 import { customEmoji } from "../../state/custom-emoji.ts";
+import { byGroup, byName, type Emoji } from "../../text/standard-emoji.ts";
 import { localName, searchable } from "./local-names.ts";
 import { skinTones, toned } from "./skin-tone.ts";
 
-export interface Emoji {
-  readonly char: string; // ":name:" for a custom one
-  readonly light?: string | undefined; // in the lightest skin tone
-  readonly name: string; // the first of its names that says something
-  readonly names: readonly string[];
-}
+export type { Emoji };
 
 export interface EmojiGroup {
   readonly label: string;
@@ -21,19 +16,13 @@ export interface EmojiGroup {
 
 const signs = ["😀", "👋", "🐻", "🍔", "🚗", "⚽", "💡", "🔣", "🏁"];
 
-export const emojiGroups: readonly EmojiGroup[] = data.split("\n\n").map((group, i) => ({
+export const emojiGroups: readonly EmojiGroup[] = byGroup.map((emoji, i) => ({
   get label() {
     return words.emojiGroups[i]!; // the widget's language can change
   },
   sign: signs[i],
-  emoji: group.split("\n").map(read),
+  emoji,
 }));
-
-function read(line: string): Emoji {
-  const [forms, ...names] = line.split(" ");
-  const [char, light] = forms!.split(",");
-  return { char: char!, light, name: names.find((n) => /^[a-z]{2}/.test(n)) ?? names[0]!, names };
-}
 
 export const allEmoji: readonly Emoji[] = emojiGroups.flatMap((g) => g.emoji);
 
@@ -41,8 +30,6 @@ const custom = (name: string): Emoji => ({ char: `:${name}:`, name, names: [name
 
 /** The server's own emoji. They come first, also where a standard one has the same name. */
 export const serverEmoji = (): Emoji[] => [...customEmoji.value.keys()].map(custom);
-
-const byName = new Map(allEmoji.flatMap((e) => e.names.map((name) => [name, e])));
 
 export function emojiNamed(name: string): Emoji | undefined {
   return customEmoji.value.has(name) ? custom(name) : byName.get(name);

@@ -7,7 +7,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { locale } from "../../i18n/words.ts";
 import { api } from "../../state/api.ts";
-import { errorText, sentence } from "../../state/error-text.ts";
+import { errorText, reasonText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -170,7 +170,7 @@ function attachmentOf({ file: { name, type, size }, id, description, width, heig
 function refusal(e: unknown): string {
   if (e instanceof FileTooLargeError) return words.fileTooLarge(fileSize(e.maxBytes));
   if (!(e instanceof ServerError)) return words.notUploaded;
-  return sentence(e.code === "too_large" ? e.message : errorText(e));
+  return sentence(e.code === "too_large" ? reasonText(e.message) : errorText(e));
 }
 
 function locationWarning(items: readonly Item[]): string {

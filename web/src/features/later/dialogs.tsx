@@ -9,7 +9,7 @@ import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
 import { fieldError, FormDialog, type Field, type Values } from "../../ui/form.tsx";
 import { MemberFinder } from "../composer/mentions.ts";
-import { localValue, presets, timeText } from "./times.ts";
+import { localValue, nextMornings, presets, timeText } from "./times.ts";
 
 interface TimeDialogProps {
   title: string;
@@ -24,9 +24,9 @@ function TimeDialog({ title, submit, item, save }: TimeDialogProps) {
   const chat = useChat();
   const w = words.scheduled;
   const [opened, nonce] = useMemo(() => [new Date(chat.store.now()), crypto.getRandomValues(new Uint32Array(3)).join()] as const, []);
-  const kept = item.at && !item.failure ? new Date(item.at) : undefined;
-  const [morning, monday] = [presets.morning(opened), presets.monday(opened)];
-  const days = (+morning === +monday ? [morning] : [morning, monday]).map((at) => [at.toISOString(), timeText(at, locale)] as const);
+  const kept = item.at && !item.failure && !item.reminded ? new Date(item.at) : undefined;
+  const morning = presets.morning(opened);
+  const days = nextMornings(opened).map((at) => [at.toISOString(), timeText(at, locale)] as const);
   const isMessage = item.kind === "message";
   const initial = kept ? "custom" : isMessage ? morning.toISOString() : "hour";
   const fields = ({ when = initial }: Values): Field[] => [
@@ -45,11 +45,16 @@ function TimeDialog({ title, submit, item, save }: TimeDialogProps) {
   return <FormDialog title={title} fields={fields} submit={submit} then={schedule} />;
 }
 
-const add = (item: NewLaterItem): Promise<LaterItem> => api.request("POST", "/me/later", item);
+const add = (item: NewLaterItem): Promise<LaterItem> => api.request("POST", "/me/later?keep=true", item);
+
+const reminderOf = (m: Message | undefined) => ({ kind: "reminder", body: "", ...(m && { room: m.room, message: m.id }) }) as const;
+
+export const addReminder = (m: Message | undefined, change: LaterChange, nonce: string): Promise<LaterItem> => add({ ...reminderOf(m), ...change, nonce, page_url: location.origin + base });
+
+export const changeItem = (item: LaterItem, change: LaterChange): Promise<LaterItem> => api.request("PATCH", `/me/later/${item.id}`, change);
 
 export function RemindMe({ message: m }: { message?: Message }) {
-  const item = { kind: "reminder", body: "", ...(m && { room: m.room, message: m.id }) } as const;
-  return <TimeDialog title={words.scheduled.remindMe} submit={words.scheduled.setReminder} item={item} save={(change, nonce) => add({ ...item, ...change, nonce, page_url: location.origin + base })} />;
+  return <TimeDialog title={words.scheduled.remindMe} submit={words.scheduled.setReminder} item={reminderOf(m)} save={(change, nonce) => addReminder(m, change, nonce)} />;
 }
 
 export interface SendLaterProps {
@@ -78,5 +83,5 @@ export function SendLater({ room, root, place, alsoInRoom, setDraft }: SendLater
 
 export function EditScheduled({ item }: { item: LaterItem }) {
   const title = item.kind === "message" ? words.scheduled.sendLater : words.scheduled.remindMe;
-  return <TimeDialog title={title} submit={words.save} item={item} save={(change) => api.request("PATCH", `/me/later/${item.id}`, change)} />;
+  return <TimeDialog title={title} submit={words.save} item={item} save={(change) => changeItem(item, change)} />;
 }

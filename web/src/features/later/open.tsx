@@ -7,4 +7,5 @@ export const remindMe = (m: Message): void => openLazyDialog(() => import("./dia
 
 export const sendLater = (props: SendLaterProps): void => openLazyDialog(() => import("./dialogs.tsx"), ({ SendLater }) => <SendLater {...props} />);
 
-export const showScheduled = (): void => openPanel(() => import("./panel.tsx").then(({ Scheduled }) => <Scheduled />));
+/** With a room, the panel begins with only the messages that are scheduled in it. */
+export const showLater = (room = ""): void => openPanel(() => import("./panel.tsx").then(({ Later }) => <Later room={room} />));

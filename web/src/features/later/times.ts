@@ -13,6 +13,9 @@ export const presets = {
   monday: (now: Date) => morning(now, (8 - now.getDay()) % 7 || 7),
 };
 
+/** Returns the next morning, and Monday's if that is another. */
+export const nextMornings = (now: Date): Date[] => [...new Set([+presets.morning(now), +presets.monday(now)])].map((at) => new Date(at));
+
 /** Returns the value of a datetime-local input. */
 export const localValue = (at: Date): string => new Date(+at - at.getTimezoneOffset() * minute).toISOString().slice(0, 16);
 

@@ -8,6 +8,7 @@ import { hasCode, type Message } from "@klatch/client";
 import { ActivityLoader, timelineKey } from "@klatch/client/core";
 import { effect, untracked } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
+import { loadShortcodes, mayHaveShortcode } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { NotificationData } from "../../offline/build.ts";
 import { isWatched, onWatched } from "../../state/attention.ts";
@@ -90,6 +91,7 @@ export class Notifier {
       return store.gate.isForCrowd({ ...m, type: "message" }) ? store.gate.queue(this.sayActive) : this.sayActive();
     }
     await chat.lookup.user(m.user); // of a room that was not opened yet, its people are not known
+    if (isLocal() && mayHaveShortcode(m.body)) await loadShortcodes();
     const r = store.rooms.peek(m.room);
     if (!r || !isLocal() || this.isDone(data)) return;
     const who = store.people.users.peek(m.user) ? isolated(chat.names.titleOf(m.user)) : words.name;

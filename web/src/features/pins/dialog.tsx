@@ -4,6 +4,7 @@ import type { Message, Pin } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
@@ -60,7 +61,7 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
                   </time>
                 </span>
                 <span class="text" dir="auto">
-                  {chat.hides(m) ? words.blockedMessage : chat.withNames(summary(m), m)}
+                  {chat.hides(m) ? words.blockedMessage : withCustomEmoji(chat.withNames(summary(m), m))}
                 </span>
               </span>
             </button>

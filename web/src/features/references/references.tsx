@@ -5,12 +5,12 @@ import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { splitReferences } from "../../markdown/references.ts";
+import { Shortcode } from "../../markdown/shortcodes.tsx";
 import { useChat } from "../../state/context.ts";
 import { roomDirectory } from "../../state/room-directory.ts";
 import { roomName } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { contained } from "../../text/isolate.ts";
-import { Shortcode } from "../emoji/shortcode.tsx";
 import { OtherMention } from "./other-mention.tsx";
 
 /** Rooms become links only with the message that names them. */

@@ -4,6 +4,7 @@ import type { Room } from "@klatch/client";
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { withAllEmoji } from "../../markdown/shortcodes.tsx";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { createRoom, publicRooms } from "../../state/room-changes.ts";
@@ -89,7 +90,7 @@ function Found({ room: r, choose }: { room: Room; choose: () => void }) {
         <span>
           {people}
           {r.topic && " · "}
-          <bdi>{r.topic}</bdi>
+          <bdi>{withAllEmoji(r.topic)}</bdi>
         </span>
       </div>
       <button type="button" class={r.role ? "" : "primary"} aria-label={r.role ? words.openRoom(roomName(r)) : words.joinRoom(roomName(r))} onClick={choose}>

@@ -26,6 +26,7 @@ import { TypingLine } from "../timeline/typing-line.tsx";
 import { roomSettings } from "./open-dialog.tsx";
 
 const Welcome = lazy(async () => (await import("./empty-pane.tsx")).Welcome);
+const ScheduledNote = lazy<{ room: string }>(async () => (await import("../later/room-note.tsx")).ScheduledNote);
 const RulesNote = lazy<{ room: Room }>(async () => (await import("../moderation/rules-note.tsx")).RulesNote);
 
 interface RoomProps {
@@ -84,6 +85,7 @@ function OpenRoom({ id, members }: RoomProps) {
           <TypingLine room={id} />
           {(r.slow_mode_s || r.announcement) && <RulesNote room={r} />}
         </div>
+        <ScheduledNote room={id} />
       </Conversation>
     </>
   );

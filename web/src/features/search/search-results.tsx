@@ -1,9 +1,10 @@
 // What a search has found: a list that loads more when it is scrolled.
 
 import type { FoundMessage, Room } from "@klatch/client";
-import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { excerpt } from "../../markdown/excerpt.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { contained } from "../../text/isolate.ts";
@@ -99,7 +100,7 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
     requested.add(m.room);
     void api.room(m.room).then((r) => store.rooms.set(r), () => undefined).then(() => requested.delete(m.room));
   }, [m.id]);
-  const pieces = useMemo(() => excerpt(m.body, m.marks), [m]);
+  const pieces = excerpt(m.body, m.marks);
   const r = store.rooms.get(m.room);
   return (
     <li id={id} role="option" aria-selected={chosen} onClick={() => go(m)} data-testid="result">
@@ -118,7 +119,7 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
             {pastTime(m.at)}
           </time>
         </div>
-        {pieces.length > 0 && <p dir="auto">{m.event === "call" ? eventText(chat, [m]) : pieces.map((p) => (p.found ? <mark>{p.text}</mark> : chat.withNames(p.text, m)))}</p>}
+        {pieces.length > 0 && <p dir="auto">{m.event === "call" ? eventText(chat, [m]) : pieces.map((p) => (p.found ? <mark>{withCustomEmoji(p.text)}</mark> : withCustomEmoji(chat.withNames(p.text, m))))}</p>}
         <ForwardExcerpt body={m.body} />
         {m.attachments && <FileNames message={m} />}
       </div>

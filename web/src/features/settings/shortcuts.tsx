@@ -15,12 +15,16 @@ export function Shortcuts() {
     [words.searchMessages, `${command}F`],
     [words.nextRoom, `${alt}↓ ↑`],
     [words.nextUnread, `${alt}${shift}↓`],
+    [names.roomList, "↓ ↑ → ←"],
+    [words.unreadView, `${command}${shift}A`],
     [words.markRead, `${shift}Esc`],
     [names.bold, `${command}B`],
     [names.italic, `${command}I`],
     [names.pastePlain, `${command}${shift}V`],
     [names.newLine, `${shift}↵`],
     [names.editLast, "↑"],
+    [names.threadOfLast, `${shift}↑`],
+    [names.threadOfFocused, words.dir === "rtl" ? "←" : "→"],
   ];
   if (callFeature.value === "calls") {
     shortcuts.push(

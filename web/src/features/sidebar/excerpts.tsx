@@ -5,6 +5,7 @@ import { InboxLoader } from "@klatch/client/core";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { splitForward } from "../../markdown/message-link.ts";
+import { withAllEmoji, withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
@@ -40,7 +41,7 @@ function Excerpt({ room: r }: { room: Room }) {
   const m = inbox.previews.get(r.id)?.message;
   return (
     <span class="last-message" data-testid="last-message">
-      <span>{m ? textOf(chat, r, m) : empty && (r.topic ? isolated(r.topic) : words.noMessagesYet)}</span>
+      <span>{m ? withCustomEmoji(textOf(chat, r, m)) : empty && (r.topic ? withAllEmoji(isolated(r.topic)) : words.noMessagesYet)}</span>
       {m && <time dateTime={m.at}>{timeOrDay(m.at)}</time>}
     </span>
   );

@@ -1,27 +1,34 @@
-// The shortcuts that move through the sidebar's rooms, wherever the focus is.
+// The shortcuts that lead to rooms, threads and Unread, wherever the focus is.
 
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
-import { goTo, roomHref } from "../../state/route.ts";
-import { mac } from "../../ui/keyboard.ts";
+import { goTo, roomHref, unreadHref } from "../../state/route.ts";
+import { isComposing, mac } from "../../ui/keyboard.ts";
+import { replyInThreadByKey } from "../threads/keys.ts";
 import { sectionsOf } from "./sections.ts";
 import { markRoomRead, openNextUnread } from "./unread-actions.ts";
 
 /** Alt+↓ opens a list of options, and on a Mac it moves the caret by a paragraph. */
 const usesAltArrows = (target: Element): boolean => target.matches("select") || (mac && target instanceof HTMLTextAreaElement && target.value !== "");
 
+/** A layout without Latin letters has the shortcut on the key of the US layout. */
+const opensUnread = (e: KeyboardEvent): boolean => (mac ? e.metaKey : e.ctrlKey) && e.shiftKey && !e.altKey && /^(Key)?A$/i.test(/[ -~]/.test(e.key) ? e.key : e.code);
+
 /** Handles the shortcuts until the returned function is called. */
 export function followKeys(chat: Chat): () => void {
   const key = (e: KeyboardEvent): void => {
     const target = e.target as Element;
-    if (!(e.altKey || e.shiftKey) || e.ctrlKey || e.metaKey || target.closest("dialog")) return;
+    if (isComposing(e) || target.closest("dialog")) return;
     const backwards = e.key === "ArrowUp";
     const moves = e.altKey && (backwards || e.key === "ArrowDown");
-    if (moves && e.shiftKey) {
+    if (e.ctrlKey || e.metaKey) {
+      if (!opensUnread(e)) return;
+      goTo(unreadHref);
+    } else if (moves && e.shiftKey) {
       if (!openNextUnread(chat, backwards)) chat.report(words.nothingUnread);
     } else if (moves && !usesAltArrows(target)) openNext(chat, backwards);
     else if (e.shiftKey && e.key === "Escape" && chat.rooms.open.peek()) markRoomRead(chat, chat.rooms.open.peek());
-    else return;
+    else if (!replyInThreadByKey(chat, e)) return;
     e.preventDefault();
     e.stopPropagation(); // lists and the composer use these keys without modifiers
   };

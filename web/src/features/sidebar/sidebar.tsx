@@ -23,12 +23,14 @@ import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
 import { search } from "../search/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
 import { excerpt } from "./excerpt-slot.ts";
+import { enterList, moveInList } from "./list-focus.ts";
 import { openMenu } from "./open-menu.tsx";
 import { recentDirect, sectionsOf, type Section } from "./sections.ts";
 import type { HintsProps } from "./unread-hints.tsx";
 
 const AdminLink = lazy(async () => (await import("../admin/link.tsx")).AdminLink);
 const Places = lazy(async () => (await import("../people/places.tsx")).Places);
+const Resizer = lazy(async () => (await import("./resizer.tsx")).Resizer);
 const UnreadHints = lazy<HintsProps>(async () => (await import("./unread-hints.tsx")).UnreadHints);
 
 export function Sidebar() {
@@ -37,7 +39,7 @@ export function Sidebar() {
   const { unreadOnly = false } = layout.value;
   const toggleFilter = (): void => setLayout({ unreadOnly: !unreadOnly });
   return (
-    <nav class="sidebar" aria-label={words.roomsLandmark} data-testid="sidebar" onKeyDown={moveByArrows}>
+    <nav class="sidebar" aria-label={words.roomsLandmark} data-testid="sidebar">
       <div class="brand">
         <Brand />
         {chat.activity.value && <AdminLink /> /* once connected, not to delay the first messages */}
@@ -50,26 +52,29 @@ export function Sidebar() {
         <IconButton name="swap" label={words.switchRoom} onClick={() => switchRoom(chat)} />
         <IconButton name="filter" label={words.unreadOnly} pressed={unreadOnly} onClick={toggleFilter} />
       </div>
-      <ul class="activity-door">
-        <ActivityLink />
-      </ul>
-      {chat.activity.value && <Places />}
+      <div class="rail">
+        <ul class="activity-door">
+          <ActivityLink />
+        </ul>
+        {chat.activity.value && <Places />}
+      </div>
       <div class="sections-pane">
-        <div ref={view} class="sections" data-scroller onContextMenu={(e) => openMenu(chat, e)}>
+        <div ref={view} class="sections" role="group" aria-label={words.rooms} tabIndex={0} data-scroller onFocus={enterList} onKeyDown={moveInList} onContextMenu={(e) => openMenu(chat, e)}>
           <Sections />
           {!unreadOnly && <ArchiveButton />}
-          {unreadOnly && <button type="button" class="more-rooms" onClick={toggleFilter}>{words.allRooms}</button>}
+          {unreadOnly && <button type="button" class="more-rooms" tabIndex={-1} onClick={toggleFilter}>{words.allRooms}</button>}
         </div>
         <UnreadHints view={view} />
       </div>
       <Me />
+      <Resizer />
     </nav>
   );
 }
 
 function ArchiveButton() {
   const { exists, listed } = useChat().archive;
-  return exists.value ? <button type="button" class="more-rooms" onClick={() => (listed.value = !listed.value)}>{listed.value ? words.hideArchived : words.showArchived}</button> : null;
+  return exists.value ? <button type="button" class="more-rooms" tabIndex={-1} onClick={() => (listed.value = !listed.value)}>{listed.value ? words.hideArchived : words.showArchived}</button> : null;
 }
 
 function Sections() {
@@ -88,18 +93,18 @@ function Rooms({ id, name, collapsed, shown, all }: Section) {
     <section data-section={id}>
       <div class="section-title">
         <h2>
-          <button type="button" class={unread ? "unread" : ""} aria-expanded={!collapsed} onClick={toggle}>
+          <button type="button" class={unread ? "unread" : ""} title={name} tabIndex={-1} aria-expanded={!collapsed} onClick={toggle}>
             <Icon name="fold" />
             <bdi class="title">{name}</bdi>
           </button>
         </h2>
-        {id === "ROOMS" && !isGuest() && <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />}
-        {id === "ROOMS" && mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />}
-        {id === "DIRECT" && mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />}
+        {id === "ROOMS" && !isGuest() && <IconButton name="compass" label={words.browseRooms} tabIndex={-1} onClick={() => browseRooms(chat)} />}
+        {id === "ROOMS" && mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} tabIndex={-1} onClick={() => makeRoom(chat)} />}
+        {id === "DIRECT" && mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} tabIndex={-1} onClick={() => messageSomeone(chat)} />}
       </div>
       <VirtualList keys={shown} row={link} current={chat.rooms.open.value} />
       {id === "DIRECT" && !collapsed && all.length > (allDirect ? recentDirect : shown.length) && (
-        <button type="button" class="more-rooms" onClick={() => setLayout({ allDirect: !allDirect })}>{allDirect ? words.showLess : words.showAll}</button>
+        <button type="button" class="more-rooms" tabIndex={-1} onClick={() => setLayout({ allDirect: !allDirect })}>{allDirect ? words.showLess : words.showAll}</button>
       )}
       {none && id === "DIRECT" && <p class="none">{words.noDirects}</p>}
       {none && id === "ROOMS" && (
@@ -126,13 +131,14 @@ function RoomLink({ id }: { id: string }) {
   if (!r) return null;
   const current = chat.rooms.open.value === id;
   const { unread, mentions } = chat.roomPreferences.countsOf(r);
+  const title = chat.titleOf(r) || words.direct;
   const named = mentions > 0 && !r.direct; // one badge: two numbers would read as a sum
   return (
     <>
-      <a href={roomHref(id)} title={chat.handleOf(r) || undefined} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
+      <a href={roomHref(id)} title={`${title}\n${chat.handleOf(r)}`.trim()} tabIndex={-1} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
         <Sign room={r} />
         <span class="title">
-          <bdi>{chat.titleOf(r) || words.direct}</bdi>
+          <bdi>{title}</bdi>
           {r.direct && <PartnerStatus room={id} />}
         </span>
         {callSlots.value?.mark(id)}
@@ -146,7 +152,7 @@ function RoomLink({ id }: { id: string }) {
         {excerpt.value?.(r)}
       </a>
       <span class="row-menu">
-        <button type="button" class="icon-button" aria-label={words.roomMenu} aria-haspopup="menu" onClick={(e) => openMenu(chat, e)}>
+        <button type="button" class="icon-button" tabIndex={-1} aria-label={words.roomMenu} aria-haspopup="menu" onClick={(e) => openMenu(chat, e)}>
           <Icon name="dots" />
         </button>
       </span>
@@ -191,15 +197,4 @@ function Me() {
       <IconButton name="leave" label={words.signOut} onClick={ask} />
     </div>
   );
-}
-
-/** The arrows go from section to section; within one, see VirtualListController. */
-function moveByArrows(e: KeyboardEvent): void {
-  const step = e.key === "ArrowDown" ? 1 : e.key === "ArrowUp" ? -1 : 0;
-  const nav = e.currentTarget as HTMLElement;
-  const links = [...nav.querySelectorAll<HTMLElement>("li a")];
-  const at = links.indexOf(document.activeElement as HTMLElement);
-  if (step === 0 || at < 0) return;
-  e.preventDefault();
-  links[at + step]?.focus();
 }

@@ -63,7 +63,7 @@ export function UnreadHints({ view }: HintsProps) {
   return (
     <>
       {hints.value.map(({ side, distance, personal }) => (
-        <button key={side} type="button" class={`unread-hint ${side}${personal ? " primary" : ""}`} data-testid="unread-hint" onClick={() => view.current!.scrollBy(0, distance)}>
+        <button key={side} type="button" class={`unread-hint ${side}${personal ? " primary" : ""}`} tabIndex={-1} data-testid="unread-hint" onClick={() => view.current!.scrollBy(0, distance)}>
           <Icon name={side} />
           {side === "up" ? words.unreadAbove : words.unreadBelow}
         </button>

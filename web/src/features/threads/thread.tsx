@@ -13,6 +13,7 @@ import { closeThread, goTo, messageHref, route, type Route } from "../../state/r
 import { IconButton } from "../../ui/icon.tsx";
 import { isComposing, touch } from "../../ui/keyboard.ts";
 import { placeOf } from "../composer/composer.tsx";
+import { ScheduledNote } from "../later/room-note.tsx";
 import { Conversation } from "../timeline/conversation.tsx";
 import { MessageListController } from "../timeline/message-list-controller.ts";
 import { TypingLine } from "../timeline/typing-line.tsx";
@@ -81,6 +82,7 @@ export function Thread({ room, root }: ThreadProps) {
       )}
       <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
         <TypingLine room={room} root={root} />
+        <ScheduledNote room={room} root={root} />
         {can(room, "post") && !editing && (
           <label class="also">
             <input type="checkbox" name="also" checked={alsoInRoom.value} onChange={(e) => (alsoInRoom.value = e.currentTarget.checked)} />

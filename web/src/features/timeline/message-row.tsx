@@ -8,10 +8,11 @@ import { useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { Body } from "../../markdown/body.tsx";
 import { splitForward } from "../../markdown/message-link.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import { inAppTerms } from "../../state/error-text.ts";
+import { reasonText } from "../../state/error-text.ts";
 import { can } from "../../state/rights.ts";
 import { isEmojiOnly } from "../../text/emoji-only.ts";
 import { clockTime, dayName, fullTime } from "../../text/time.ts";
@@ -200,7 +201,7 @@ function Quote({ room, id, act }: { room: string; id: string; act: RowActions })
           <bdi>{chat.names.titleOf(q.user)}</bdi>
         </strong>
       )}
-      <bdi class="quoted">{text}</bdi>
+      <bdi class="quoted">{withCustomEmoji(text)}</bdi>
     </button>
   );
 }
@@ -243,7 +244,7 @@ function Reactions({ message: m, act }: { message: Message; act: RowActions }) {
 
 function Failure({ entry, act }: { entry: Entry; act: RowActions }) {
   const { error = words.someError, errorCode } = entry.shown.value;
-  const reason = errorCode === "outbox_full" ? words.tooMany : errorCode === "too_old" ? words.waitedLong : import.meta.env.WIDGET ? inAppTerms(error) : error;
+  const reason = errorCode === "outbox_full" ? words.tooMany : errorCode === "too_old" ? words.waitedLong : reasonText(error);
   return (
     <div class="failure" role="alert">
       <span>{words.notSent(reason)}</span>

@@ -4,6 +4,7 @@ import type { Message } from "@klatch/client";
 import type { Entry } from "@klatch/client/core";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import { useChat } from "../../state/context.ts";
 import { can } from "../../state/rights.ts";
@@ -102,7 +103,7 @@ function Sheet({ entry, act }: ToolsProps) {
   return (
     <Dialog title={m.system ? words.systemMessage : chat.names.nameOf(m.user)}>
       <div class="sheet" role="group" aria-label={words.actions} data-testid="sheet">
-        <p dir="auto">{chat.hides(m) ? words.blockedMessage : m.event ? eventText(chat, [m]) : chat.withNames(summary(m), m)}</p>
+        <p dir="auto">{chat.hides(m) ? words.blockedMessage : m.event ? eventText(chat, [m]) : withCustomEmoji(chat.withNames(summary(m), m))}</p>
         {can(m.room, "react") && (
           <div class="quick">
             <QuickReactions react={(emoji) => after(() => react(emoji))} />

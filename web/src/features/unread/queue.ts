@@ -3,11 +3,11 @@
 import { threadCounts, timelineKey } from "@klatch/client/core";
 import { batch, computed, signal } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
+import { storeMarkers } from "../../state/read-all.ts";
 
 /** How many conversations are shown, and so loaded, at a time. A connection can watch as many rooms. */
 export const pageSize = 8;
 
-const markersPerCall = 500;
 const markInterval = 125; // leaves most of the rate limit to the user
 
 /** A room's timeline, or a thread. */
@@ -100,14 +100,11 @@ export class Queue {
 
   /** Marks all conversations. One that gets a message meanwhile stays unread. */
   async markAllRead(): Promise<void> {
-    const { api, closed } = this.chat.client.core;
+    const { closed } = this.chat.client.core;
     const all = this.all.peek();
     const items = all.filter((c) => c.last).map((c) => ({ room: c.room, id: c.last, ...(c.root && { thread: true }) }));
-    const calls: Promise<unknown>[] = [];
     this.markingAll.value = true;
-    // Browsers let 64 KiB outlive the page.
-    while (items.length > 0) calls.push(api.request("POST", "/me/read", { items: items.splice(0, markersPerCall) }, { keepalive: calls.length === 0 }));
-    await Promise.allSettled(calls);
+    await storeMarkers(this.chat.client.core, items);
     this.marked.value = [];
     // Events have removed them by now, unless the page is offline, or the node is of an earlier version.
     for (const [i, { key, last }] of all.entries()) {

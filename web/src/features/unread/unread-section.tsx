@@ -4,6 +4,7 @@ import type { Entry } from "@klatch/client/core";
 import { useSignal } from "@preact/signals";
 import { useEffect, useId, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
@@ -93,7 +94,7 @@ export function UnreadSection({ of, queue, select }: SectionProps) {
       )}
       {excerpt.furtherMentions.value.map((m) => (
         <a key={m.id} class="further" href={messageHref(m)} data-testid="further-mention">
-          <strong>{isolated(chat.names.titleOf(m.user))}</strong> <bdi>{m.event ? eventText(chat, [m]) : chat.withNames(summary(m), m)}</bdi>
+          <strong>{isolated(chat.names.titleOf(m.user))}</strong> <bdi>{m.event ? eventText(chat, [m]) : withCustomEmoji(chat.withNames(summary(m), m))}</bdi>
         </a>
       ))}
       <Rows timeline={key} rows={excerpt.answers.value} act={act} />
@@ -119,7 +120,7 @@ function RootText({ room, root }: { room: string; root: string }) {
   useEffect(() => chat.lookup.quote(room, root), [chat.store.connection.value]);
   const m = chat.store.quoted(room, root);
   const text = m && !m.deleted && !chat.hides(m) && chat.withNames(summary(m), m);
-  return <bdi class="soft">{text || words.thread}</bdi>;
+  return <bdi class="soft">{withCustomEmoji(text || words.thread)}</bdi>;
 }
 
 function Rows({ timeline, rows, act }: { timeline: string; rows: readonly Entry[]; act: RowActions }) {

@@ -1,0 +1,121 @@
+// The entries of Later. Their changes show when the server's notice arrives, as on the user's other devices.
+
+import type { LaterItem, Message } from "@klatch/client";
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { locale } from "../../i18n/words.ts";
+import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
+import { summary } from "../../markdown/summary.ts";
+import { api } from "../../state/api.ts";
+import type { Chat } from "../../state/chat.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText, reasonText, sentence } from "../../state/error-text.ts";
+import { isDue } from "../../state/later.ts";
+import { personalOf } from "../../state/personal.ts";
+import { isAppMode } from "../../state/rights.ts";
+import { messageHref, roomHref } from "../../state/route.ts";
+import { pastTime } from "../../text/brief-time.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { openDialog } from "../../ui/dialog.tsx";
+import { IconButton } from "../../ui/lazy-icon.tsx";
+import { Menu } from "../../ui/popover.tsx";
+import { agrees } from "../../ui/prompt.tsx";
+import { focusPanel, goFromPanel } from "../../ui/side-panel.tsx";
+import { addReminder, changeItem, EditScheduled, RemindMe } from "./dialogs.tsx";
+import { nextMornings, presets, timeText } from "./times.ts";
+
+/** Awaits the requests of a button whose entry is about to move or go. */
+function perform(chat: Chat, ...requests: (Promise<unknown> | false)[]): void {
+  focusPanel();
+  Promise.all(requests.filter((request) => request !== false)).catch((e: unknown) => chat.report(errorText(e)));
+}
+
+const unsave = (room: string, id: string): Promise<unknown> => api.request("DELETE", `/rooms/${room}/messages/${id}/saved`);
+
+export function SavedEntry({ message: m }: { message: Message }) {
+  const chat = useChat();
+  return (
+    <li>
+      <Subject message={m} />
+      <div class="later-line">
+        <span class="hint"><Place room={m.room} /></span>
+        <Snooze until={(at) => addReminder(m, { at }, `snooze-${m.id}`)} choose={() => openDialog(<RemindMe message={m} />)} />
+        <IconButton name="check" label={words.scheduled.markDone} onClick={() => perform(chat, unsave(m.room, m.id))} />
+      </div>
+    </li>
+  );
+}
+
+/** Shows a reminder or a scheduled message. `saved` is its subject, if the user has saved that. */
+export function TimedEntry({ item, saved }: { item: LaterItem; saved: Message | undefined }) {
+  const chat = useChat();
+  const w = words.scheduled;
+  const { room = "", message = "" } = item;
+  const isKnown = message !== "" && chat.store.rooms.get(room) !== undefined;
+  const subject = saved ?? (isKnown ? chat.store.quoted(room, message) : undefined);
+  useEffect(() => void (isKnown && !subject && chat.lookup.quote(room, message)), [isKnown, !subject, chat.store.connection.value]);
+  const remove = (): Promise<unknown> => api.request("DELETE", `/me/later/${item.id}`);
+  const edit = (): void => openDialog(<EditScheduled item={item} />);
+  return (
+    <li class={isDue(item) ? "due" : ""}>
+      {subject && <Subject message={subject} />}
+      {item.body && <p class="later-text" dir="auto">{withCustomEmoji(summary(item))}</p>}
+      {item.failure && <p class="form-error">{w.failed} <bdi>{sentence(reasonText(item.failure))}</bdi></p>}
+      <div class="later-line">
+        <span class="hint">
+          <time dateTime={item.at}>{timeText(new Date(item.at), locale)}</time>
+          {item.kind === "message" ? w.text : w.reminder}
+          {chat.store.rooms.get(room) && " · "}
+          <Place room={room} />
+        </span>
+        <IconButton name="pencil" label={words.edit} onClick={edit} />
+        {item.kind === "message" ? (
+          <>
+            <IconButton name="send" label={w.sendNow} onClick={() => perform(chat, changeItem(item, { in_s: 0 }))} />
+            <IconButton name="trash" label={words.delete} onClick={() => void agrees(words.deleteAsk, w.deleteText, words.delete).then((yes) => yes && perform(chat, remove()))} />
+          </>
+        ) : (
+          <>
+            <Snooze until={(at) => changeItem(item, { at })} choose={edit} />
+            <IconButton name="check" label={w.markDone} onClick={() => perform(chat, personalOf(chat).saved.peek().includes(message) && unsave(room, message), remove())} />
+          </>
+        )}
+      </div>
+    </li>
+  );
+}
+
+function Subject({ message: m }: { message: Message }) {
+  const chat = useChat();
+  if (m.deleted) return <p class="hint">{words.deleted}</p>;
+  return (
+    <button type="button" class="pin" onClick={() => goFromPanel(messageHref(m))}>
+      <Avatar id={m.user} name={chat.names.nameOf(m.user)} picture={chat.store.people.users.get(m.user)?.avatar} />
+      <span>
+        <span class="meta">
+          <strong><bdi>{m.system ? words.systemMessage : chat.names.titleOf(m.user)}</bdi></strong>
+          <time dateTime={m.at}>{pastTime(m.at)}</time>
+        </span>
+        <span class="text" dir="auto">{chat.hides(m) ? words.blockedMessage : withCustomEmoji(chat.withNames(summary(m), m))}</span>
+      </span>
+    </button>
+  );
+}
+
+function Place({ room }: { room: string }) {
+  const chat = useChat();
+  const r = chat.store.rooms.get(room);
+  return r ? <a href={roomHref(room)} onClick={() => location.hash === roomHref(room) && goFromPanel(location.hash)}><bdi>{r.direct ? chat.titleOf(r) || words.direct : `#${chat.titleOf(r)}`}</bdi></a> : null;
+}
+
+function Snooze({ until, choose }: { until: (at: string) => Promise<unknown>; choose: () => void }) {
+  const chat = useChat();
+  const w = words.scheduled;
+  const now = (): Date => new Date(chat.store.now());
+  const option = (label: string, time: (now: Date) => Date) => ({ label, run: () => perform(chat, until(time(now()).toISOString())) });
+  const open = (anchor: Element): void => {
+    const mornings = nextMornings(now()).map((at) => option(timeText(at, locale), () => at));
+    openDialog(<Menu anchor={anchor} title={w.snooze} items={[option(w.soon, presets.soon), option(w.hour, presets.hour), ...mornings, { label: w.custom, run: choose }]} />);
+  };
+  return isAppMode() ? null : <IconButton name="clock" label={w.snooze} onClick={(e) => open(e.currentTarget)} />;
+}
