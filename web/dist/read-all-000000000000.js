@@ -1,0 +1,1 @@
+async function e({api:e},t){let n=[];for(let r=0;r<t.length;r+=500)n.push(e.request(`POST`,`/me/read`,{items:t.slice(r,r+500)},{keepalive:r===0}));return(await Promise.allSettled(n)).every(e=>e.status===`fulfilled`)}export{e as t};
