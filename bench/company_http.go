@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"sync"
 	"time"
@@ -30,13 +29,9 @@ func (p *webPage) fetch(c *call) {
 	if c.verb != "GET" {
 		body = p.body(c.task)
 	}
-	path, condition := "/api/v1"+c.paths[0], ""
-	if c.paths[0] == company.Worker {
-		path, condition = company.Worker, "If-None-Match: *\r\n" // the build never changes in a run
-	}
-	request := fmt.Appendf(conn.out[:0], "%s %s HTTP/1.1\r\nHost: %s\r\nCookie: klatch_session=%s\r\nX-Forwarded-For: %s\r\n%s"+
+	request := fmt.Appendf(conn.out[:0], "%s /api/v1%s HTTP/1.1\r\nHost: %s\r\nCookie: klatch_session=%s\r\nX-Forwarded-For: %s\r\n"+
 		"Sec-Fetch-Site: same-origin\r\nAccept-Encoding: gzip\r\nCache-Control: max-age=0\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
-		c.verb, path, conn.address, p.Token, p.address(), condition, len(body), body)
+		c.verb, c.paths[0], conn.address, p.Token, p.address(), len(body), body)
 	r.requests.Go(func() {
 		reused := conn.conn != nil
 		response, err := conn.exchange(request)
@@ -81,8 +76,7 @@ func (p *webPage) fetched(c *call, response reply, err error) {
 		return
 	case err != nil:
 		p.shard.fail("%s %s: %v", c.verb, c.paths[0], err)
-	case response.status == http.StatusNotModified:
-	case response.status/100 != 2, c.paths[0] == company.Worker:
+	case response.status/100 != 2:
 		p.shard.fail("%s %s: %d %s", c.verb, c.paths[0], response.status, upTo(response.body, 200))
 	default:
 		p.loaded(c.task, response.body)

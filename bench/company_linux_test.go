@@ -109,7 +109,6 @@ func TestCompanySkipsReplay(t *testing.T) {
 	act(0, post)
 	act(0, post)
 	act(4, func(p *webPage, at int64) { p.load(at, true) }) // it receives no message
-	act(4, inHall(company.LookForUpgrade, ""))
 	for lost := range 2 {
 		if !r.until(func() bool { return r.undelivered() == lost }) {
 			t.Errorf("%d messages are lost, want %d", r.undelivered(), lost)

@@ -269,9 +269,6 @@ func (p *webPage) ready(data []byte) {
 	if p.current() && len(p.cursor) > 0 && !p.replaying {
 		p.skipReplay(data)
 	}
-	if p.current() && p.opening.action == company.Reconnect {
-		p.lookForUpgrade()
-	}
 	p.cursor = append(p.cursor[:0], text(after(data, `"cursor":"`))...)
 	p.stepDone(p.opening)
 }

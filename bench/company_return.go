@@ -2,9 +2,7 @@ package bench
 
 import (
 	"encoding/json"
-	"math/rand/v2"
 	"slices"
-	"time"
 
 	"github.com/klatch-chat/klatch/internal/company"
 )
@@ -46,14 +44,4 @@ func (p *webPage) skipReplay(data []byte) {
 
 func (p *webPage) hasSkipped(t *trackedPost) bool {
 	return slices.ContainsFunc(p.rooms, func(m membership) bool { return m.Room == t.room && t.ID() <= m.skipped })
-}
-
-// lookForUpgrade follows web/src/features/shell/upgrades.ts.
-func (p *webPage) lookForUpgrade() {
-	connection := p.connection
-	p.shard.after(rand.N(5*time.Second), func() {
-		if p.connected && p.connection == connection {
-			p.begin(&task{action: company.LookForUpgrade, at: p.run.since(), room: p.open, measured: true}) // nobody waits for it
-		}
-	})
 }

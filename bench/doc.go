@@ -67,7 +67,7 @@
 //
 // A page that has missed more than 16 KiB gets no replay, and reads its state again. The report counts that among
 // the frames, as "ready without replay". A message is then lost if the page neither receives it nor finds it covered
-// by its room's last message in ready. Within 5 s of each reconnect, a page requests sw.js to notice an upgrade.
+// by its room's last message in ready. The restart is no upgrade, so no page downloads a new build.
 //
 // With --calls, 80 people are in a call of the large room, and four in each other call. They signal through
 // the nodes to a fake LiveKit, without media. Each leaves for some seconds within five minutes, and connects

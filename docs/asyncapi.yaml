@@ -1712,6 +1712,7 @@ components:
         required: [type, user, node, rooms, cursor, resumed, heartbeat]
         properties:
           at: {$ref: '#/components/schemas/Time', description: 'The time on the node''s clock, for clients whose own clock is wrong'}
+          build: {type: string, description: Tells a watching session which build of the web client this node serves}
           catching_up: {type: boolean, description: 'The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once'}
           crowd: {type: boolean, description: Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause requests only after a random delay}
           cursor: {$ref: '#/components/schemas/Cursor', description: 'Where the session starts. It may lie before the cursor that the client sent, if this node has not seen all of that yet: remember it'}

@@ -3401,6 +3401,8 @@ type Reader = core.Reader
 //		Features []string `json:"features,omitempty"`
 //		// HasArchived tells a client whose hello had archived that the user may have such rooms. GET /inbox lists them.
 //		HasArchived bool `json:"has_archived,omitempty"`
+//		// Build tells a watching session which build of the web client this node serves.
+//		Build string `json:"build,omitempty"`
 //	}
 type Ready = core.Ready
 

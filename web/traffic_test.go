@@ -36,6 +36,7 @@ const recordTraffic = `(() => {
 	WebSocket.prototype.send = function (text) {
 		const frame = JSON.parse(text);
 		if (traffic.socket !== this) this.addEventListener("message", (e) => done("ref" + JSON.parse(e.data).ref));
+		if (traffic.socket !== this) this.addEventListener("message", (e) => (traffic.build ??= JSON.parse(e.data).build));
 		traffic.socket = this;
 		if (frame.type === "hello") traffic.hello = frame;
 		if (frame.paths) traffic.gets.push(frame);
@@ -179,7 +180,7 @@ func TestTraffic(t *testing.T) {
 	w.sentAsSimulated(company.Activity, company.Root)
 	w.Until("list its own reply", `document.querySelectorAll("[data-testid=activity-text]")[1].textContent === "y"`)
 
-	w.Until("have looked for an upgrade, and bound its replay", `traffic.looked && traffic.hello.max_replay === %d`, company.MaxReplay)
+	w.Until("know its build to be current, and bound its replay", `!traffic.looked && document.querySelector("script[src$='/app-" + traffic.build + ".js']") && traffic.hello.max_replay === %d`, company.MaxReplay)
 
 	held := map[string]bool{}
 	for _, get := range browsertest.Value[[]struct {

@@ -20,7 +20,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
-	"github.com/klatch-chat/klatch/web"
 )
 
 // openNode opens the node of klatch serve. manager is nil if there is no service manager.
@@ -280,7 +279,7 @@ func drain(e *engine.Engine, l *realtimeServer, members *membership, log *slog.L
 func (n *node) newAPI(c config.Config, e *engine.Engine, l *realtimeServer, files api.Files, forward forwardFunc, requests *requestMetrics, stats *nodeStats) (api.Handler, error) {
 	return api.New(api.Config{
 		Engine: e, Logger: n.log, Version: version.Current().Version,
-		Realtime: l.native, SocketIO: l.socketIO, Assets: web.Assets(),
+		Realtime: l.native, SocketIO: l.socketIO, Assets: servedAssets(e),
 		BasePath:      c.BasePath,
 		PublicURL:     c.PublicURL,
 		Provider:      n.provider,

@@ -29,8 +29,6 @@ const (
 	// These replace SecondOpen and Reconnect if the page has missed more than MaxReplay.
 	LateOpen      Action = "late open"
 	LateReconnect Action = "late reconnect"
-	// LookForUpgrade follows a reconnect within five seconds.
-	LookForUpgrade Action = "look for upgrade"
 
 	// MoreActivity follows Activity on a large server, where the page holds only the unread entries.
 	MoreActivity Action = "more activity"
@@ -52,9 +50,6 @@ type Traffic map[Action][]string
 
 // MaxReplay is the current page's max_replay.
 const MaxReplay = 16384
-
-// Worker is the one path that is not below /api/v1. Its request is conditional.
-const Worker = "/sw.js"
 
 // Then waits for the responses to all earlier steps.
 const Then = "then"
@@ -82,7 +77,6 @@ var Current = Traffic{
 	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights /people?ids={me} " + members + " " + Authors},
 	LateOpen:        {"hello", Then, "get " + history, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
 	LateReconnect:   {"hello", Then, "get " + history, "activity", "get " + ofPerson + " " + ofRoom, "read"},
-	LookForUpgrade:  {"GET " + Worker},
 	Switch:          {"watch", "get " + history + " " + ofRoom, Then, "read"},
 	ShowCrowd:       {"watch"},
 	Older:           {"get " + history + "&before={id}"},

@@ -109,7 +109,12 @@ type Ready struct {
 	Features []string `json:"features,omitempty"`
 	// HasArchived tells a client whose hello had archived that the user may have such rooms. GET /inbox lists them.
 	HasArchived bool `json:"has_archived,omitempty"`
+	// Build tells a watching session which build of the web client this node serves.
+	Build string `json:"build,omitempty"`
 }
+
+// PageBuild is the type of the Slot with Ready.Build.
+type PageBuild string
 
 // Offered is the type of the Slot with Ready.Features.
 type Offered []string

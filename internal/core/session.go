@@ -153,12 +153,16 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 	if offered := Slot[Offered](e).Load(); offered != nil {
 		features = *offered
 	}
+	var build string
+	if served := Slot[PageBuild](e).Load(); served != nil && s.watch != nil {
+		build = string(*served)
+	}
 	return &Ready{
 		Type: "ready", User: user, Node: e.store.Origin().String(), Rooms: rooms,
 		Cursor: r.from.Cursor(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
 		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
 		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
-		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(), Features: features, HasArchived: s.hasArchived,
+		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(), Features: features, HasArchived: s.hasArchived, Build: build,
 	}, nil
 }
 

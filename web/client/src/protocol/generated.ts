@@ -3232,6 +3232,8 @@ export interface ServerReady {
   heartbeat: Heartbeat;
   /** The time on the node's clock, for clients whose own clock is wrong */
   at?: string;
+  /** Tells a watching session which build of the web client this node serves */
+  build?: string;
   /** The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once */
   catching_up?: boolean;
   /** Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause requests only after a random delay */

@@ -10,6 +10,7 @@ import { callFeature } from "../calls/slot.ts";
 
 /** All clients reconnect at once after a restart, so each waits for a random part of this time. */
 const spread = 5000;
+const crowdSpread = 60_000;
 
 const postpone = (e: unknown): void => console.info("The page's code is fetched after the next reconnect:", e);
 
@@ -26,9 +27,10 @@ export function followUpgrades(chat: Chat): () => void {
   };
   let settled = false;
   let timer: ReturnType<typeof setTimeout> | undefined;
-  chat.client.on("ready", () => {
+  chat.client.on("ready", ({ build, crowd }) => {
     clearTimeout(timer);
-    if (settled) timer = setTimeout(() => void Promise.all([look(), keep()]).catch(postpone), Math.random() * spread);
+    const current = !chat.newVersion.peek() && document.querySelector(`script[src$="/app-${build}.js"]`) !== null;
+    if (settled) timer = setTimeout(() => void Promise.all([current ? Promise.resolve() : look(), keep()]).catch(postpone), Math.random() * (crowd ? crowdSpread : spread));
   });
   return () => {
     settled = true;
