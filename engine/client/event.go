@@ -60,6 +60,8 @@ type Ready struct {
 	Features []string `json:"features"` // the optional ones that the node has, such as "calls"
 
 	HasArchived bool `json:"has_archived"` // only for a session that leaves out archived rooms: the user may have some
+
+	Build string `json:"build"` // only for a watching session: that of the node's web client
 }
 
 // Heartbeat says how long the server may be silent.

@@ -12,7 +12,10 @@ import "github.com/klatch-chat/klatch/internal/lifecycle"
 // Suspensions flags the suspended accounts.
 var Suspensions = RecordType[bool]{Name: "provider.refused", Owner: lifecycle.User, Personal: true}
 
-// IdentityLinks has the identities that open accounts. Package accounts knows their other fields.
-var IdentityLinks = RecordType[struct {
-	Issuer string `json:"issuer"` // empty: the account was unlinked
-}]{Name: "provider.link", Owner: lifecycle.User, Personal: true}
+// IdentityLinks has the identities that open accounts. Package providers writes them.
+var IdentityLinks = RecordType[identityLink]{Name: "provider.link", Owner: lifecycle.User, Personal: true}
+
+type identityLink struct {
+	Issuer  string `json:"issuer"` // empty: the account was unlinked
+	Subject string `json:"subject"`
+}

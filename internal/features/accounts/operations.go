@@ -15,7 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var recordTypes = lifecycle.List(FactorRequirement, ProviderAdmin, ProviderLinks, confirmations, ImportUndone, tokenRates, tokenScopes, Deletions, feature.AuditedReads)
+var recordTypes = lifecycle.List(FactorRequirement, ProviderAdmin, confirmations, ImportUndone, tokenRates, tokenScopes, Deletions, feature.AuditedReads)
 
 // Feature declares the operations on accounts and their sessions.
 var Feature = feature.Feature{Name: "user", Records: recordTypes, WaysIn: waysIn, Operations: []feature.Operation{
