@@ -116,6 +116,7 @@ export class BaseClient {
   sendTyping(room: string, root = ""): void {
     if (room + root === this.typed.room && Date.now() - this.typed.at < typingInterval) return;
     this.typed = { room: room + root, at: Date.now() };
+    if (!root) this.core.store.typing.sent(this.idOf(room));
     if (!root) this.core.connection.send({ type: "typing", room });
     // A signal goes to every member: unlike typing, the server does not sum them up in a large room.
     else if ((this.core.store.rooms.peek(this.idOf(room))?.members ?? 0) <= largeRoom) this.core.connection.send({ type: "signal", room, name: threadTyping, data: root });

@@ -122,6 +122,9 @@ test("typing ends by itself, or with the message; large rooms tell a number", ()
   expect(s.typing.of("R").users).toEqual([]);
   s.apply({ type: "typing", room: "R", count: 7 });
   expect(s.typing.of("R").count).toBe(7);
+  s.typing.sent("R");
+  s.apply({ type: "typing", room: "R", count: 7 });
+  expect(s.typing.of("R").count).toBe(6);
 });
 
 test("who reads one room is not told of another", () => {

@@ -399,9 +399,9 @@ export const words: Words = {
   tooLong: "هذه الرسالة طويلة جدًا. اختصرها أو أرسلها على أجزاء.",
   lengthOf: (letters, most) => `${letters.toLocaleString("ar")} / ${most.toLocaleString("ar")}`,
   typing: (names, count) => {
-    if (names.length === 1) return `${names[0]} يكتب الآن…`;
+    if (names.length === 1 || count === 1) return `${names[0] ?? "أحدهم"} يكتب الآن…`;
     if (names.length === 2) return `${names[0]} و${names[1]} يكتبان الآن…`;
-    return count > 0 ? plural(count, { few: "# أشخاص يكتبون الآن…", other: "# شخصًا يكتبون الآن…" }) : "";
+    return count > 0 ? plural(count, { two: "شخصان يكتبان الآن…", few: "# أشخاص يكتبون الآن…", other: "# شخصًا يكتبون الآن…" }) : "";
   },
   suggestions: "اقتراحات",
   everyone: "الجميع في هذه الغرفة",

@@ -393,7 +393,7 @@ export const words: Words = {
   tooLong: "Diese Nachricht ist zu lang. Kürze sie, oder sende sie in Teilen.",
   lengthOf: (letters, most) => `${letters.toLocaleString("de")} / ${most.toLocaleString("de")}`,
   typing: (names, count) => {
-    if (names.length === 1) return `${names[0]} schreibt …`;
+    if (names.length === 1 || count === 1) return `${names[0] ?? "Jemand"} schreibt …`;
     if (names.length === 2) return `${names[0]} und ${names[1]} schreiben …`;
     return count > 0 ? `${count} Personen schreiben …` : "";
   },

@@ -115,7 +115,7 @@ export const en = {
   tooLong: "This message is too long. Shorten it or split it up.",
   lengthOf: (letters: number, most: number) => `${letters.toLocaleString()} / ${most.toLocaleString()}`,
   typing: (names: string[], count: number) => {
-    if (names.length === 1) return `${names[0]} is typing…`;
+    if (names.length === 1 || count === 1) return `${names[0] ?? "Someone"} is typing…`;
     if (names.length === 2) return `${names[0]} and ${names[1]} are typing…`;
     return count > 0 ? `${count} people are typing…` : "";
   },

@@ -393,7 +393,7 @@ export const words: Words = {
   tooLong: "Este mensaje es demasiado largo. Acórtalo o envíalo por partes.",
   lengthOf: (letters, most) => `${letters.toLocaleString("es")} / ${most.toLocaleString("es")}`,
   typing: (names, count) => {
-    if (names.length === 1) return `${names[0]} está escribiendo…`;
+    if (names.length === 1 || count === 1) return `${names[0] ?? "Alguien"} está escribiendo…`;
     if (names.length === 2) return `${names[0]} y ${names[1]} están escribiendo…`;
     return count > 0 ? `${count} personas están escribiendo…` : "";
   },

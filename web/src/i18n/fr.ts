@@ -393,7 +393,7 @@ export const words: Words = {
   tooLong: "Ce message est trop long. Raccourcissez-le, ou envoyez-le en plusieurs parties.",
   lengthOf: (letters, most) => `${letters.toLocaleString("fr")} / ${most.toLocaleString("fr")}`,
   typing: (names, count) => {
-    if (names.length === 1) return `${names[0]} écrit…`;
+    if (names.length === 1 || count === 1) return `${names[0] ?? "Quelqu’un"} écrit…`;
     if (names.length === 2) return `${names[0]} et ${names[1]} écrivent…`;
     return count > 0 ? `${count} personnes écrivent…` : "";
   },

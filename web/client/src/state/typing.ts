@@ -3,6 +3,7 @@
 import { SignalMap } from "./signal-map.ts";
 
 const holdsFor = 5000;
+const roundTrip = 500;
 
 export interface Typists {
   /** Their ids. Empty in rooms of more than 250 members, which report only the count. */
@@ -15,6 +16,7 @@ const nobody: Typists = { users: [], count: 0 };
 export class Typing {
   private readonly rooms = new SignalMap<Typists>();
   private readonly timers = new Map<string, ReturnType<typeof setTimeout>>();
+  private own = { room: "", until: 0 };
 
   of(room: string): Typists {
     return this.rooms.get(room) ?? nobody;
@@ -26,7 +28,13 @@ export class Typing {
     this.later(`${room} ${user}`, () => this.stopped(room, user));
   }
 
-  counted(room: string, count: number): void {
+  /** Notes that the user is typing, whom a large room's total then includes. */
+  sent(room: string): void {
+    this.own = { room, until: Date.now() + holdsFor + roundTrip };
+  }
+
+  counted(room: string, total: number): void {
+    const count = total > 0 && this.own.room === room && Date.now() < this.own.until ? total - 1 : total;
     this.rooms.set(room, { users: [], count });
     this.later(room, () => this.rooms.set(room, nobody));
   }
