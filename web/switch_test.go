@@ -53,7 +53,7 @@ func TestSwitcherFindsWordsAndViews(t *testing.T) {
 	}
 	const offers = `/%s/.test([...document.querySelectorAll("dialog [role=option] bdi:first-of-type")].map((e) => e.textContent).join())`
 	ada.Run(browsertest.Ctrl('k'))
-	ada.Until("list mentions first, and views", offers, "^customer-onboarding-emea-12,customer-care-emea-3,.*Unread,Activity$")
+	ada.Until("list mentions first, and views", offers, "^customer-onboarding-emea-12,customer-care-emea-3,.*Unread,Activity,Later,Directory$")
 	for _, c := range [][2]string{{"customer onboarding", "customer-onboarding-emea-12"}, {"3 care", "customer-care-emea-3"}, {"emea 12", "customer-onboarding-emea-12"}, {"activ", "Activity"}} {
 		ada.Until("select the text", `document.activeElement.dataset.testid === "switcher" && !document.activeElement.select()`)
 		ada.Run(chromedp.KeyEvent(c[0]))
@@ -61,6 +61,10 @@ func TestSwitcherFindsWordsAndViews(t *testing.T) {
 	}
 	ada.Run(browsertest.Enter)
 	ada.Until("show the view", `location.hash === "#/activity"`)
+	ada.Run(browsertest.Ctrl('k'), chromedp.SendKeys(chromedp.CSS("[data-testid=switcher]"), "later"))
+	ada.Until("find Later", offers, "^Later$")
+	ada.Run(browsertest.Enter)
+	ada.Until("show the panel", `document.querySelector(".later-action") && !document.querySelector("dialog[open]")`)
 }
 
 // TestMarkUnread marks a message as unread: the list says so until one comes back.
