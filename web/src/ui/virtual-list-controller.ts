@@ -39,6 +39,7 @@ export class VirtualListController {
     this.current = current;
     this.nearEnd = nearEnd;
     if (keys === this.keys) return;
+    if (this.keys.length === 1) this.shownCurrent = ""; // the open room may arrive before the others
     this.keys = keys;
     this.places = new Map(keys.map((key, i) => [key, i]));
   }
