@@ -41,7 +41,9 @@ func (n *node) fillAs(t *testing.T, room string, user engine.ID, messages int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f.user = ev.User // who made the room
+		if !ev.User.IsZero() { // records of the server have none
+			f.user = ev.User
+		}
 	}
 	if user != (engine.ID{}) {
 		f.user = user

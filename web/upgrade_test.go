@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"regexp"
 	"testing"
+	"testing/fstest"
 
 	"github.com/chromedp/chromedp"
 
@@ -12,9 +13,9 @@ import (
 )
 
 // hasFetched waits until the window has all scripts that match a pattern, apart from translations.
-func (w *window) hasFetched(pattern string) {
+func (w *window) hasFetched(build fs.FS, pattern string) {
 	w.T.Helper()
-	names, err := fs.Glob(web.Assets(), pattern)
+	names, err := fs.Glob(build, pattern)
 	if err != nil || len(names) == 0 {
 		w.T.Fatalf("no script matches %s: %v", pattern, err)
 	}
@@ -34,6 +35,11 @@ func TestUpgradeUnderOpenPage(t *testing.T) {
 			t.Parallel()
 			s := newSwitchboard(t)
 			f := startFront(t, s.node)
+			old, names := otherBuild(t, "old"), fstest.MapFS{}
+			for name := range old {
+				names[name] = &fstest.MapFile{}
+			}
+			f.serve(old)
 			say(s.bob, s.room, "hello")
 			w := openWindow(t, "ada", "about:blank")
 			if mode == "plain HTTP" {
@@ -42,13 +48,13 @@ func TestUpgradeUnderOpenPage(t *testing.T) {
 			w.Run(login(t, f.server.URL, "ada", password).cookies(), chromedp.Navigate(f.server.URL+"/#/room/"+s.room))
 			w.Sees("hello")
 			if mode == "plain HTTP" {
-				w.hasFetched("[^sw]*.js")
+				w.hasFetched(names, "[^sw]*.js")
 			} else {
 				w.settled("hello")
-				w.hasFetched("livekit-*")
+				w.hasFetched(names, "livekit-*")
 			}
 
-			f.serve(otherBuild(t, "two"))
+			f.serve(nil)
 			s.kill()
 			s.start(t)
 			w.reads("new-version", "A new version")
@@ -58,7 +64,7 @@ func TestUpgradeUnderOpenPage(t *testing.T) {
 			w.Eval(`import(performance.getEntriesByType("resource").find((e) => e.name.includes("/livekit-")).name).then(() => true)`)
 
 			w.Run(chromedp.Reload())
-			w.Until("be the new build", `document.querySelector("meta[name=build]").content === "two" && `+inRoom)
+			w.Until("be the new build", `!document.querySelector("meta[name=build]") && `+inRoom)
 		})
 	}
 }
@@ -69,7 +75,7 @@ func TestWidgetKeepsItsCode(t *testing.T) {
 	h := startWidgetHost(t, bikeChat)
 	w := openWindow(t, "bea", h.url)
 	a := widget{w, "a"}
-	w.hasFetched("widget-*.js")
+	w.hasFetched(web.Assets(), "widget-*.js")
 	h.node.kill()
 	a.press("Choose an emoji")
 	w.Until("show the picker", "%s", a.find("[role=gridcell]"))
