@@ -139,7 +139,7 @@ func (a *pendingAudit) around(e *Engine, prepare func(*Batch) error) func(*Batch
 	}
 }
 
-// AuditIn adds an entry to a write that no request has caused.
+// AuditIn adds an entry to a write, without the daily rate. The caller must bound their number.
 func AuditIn(b *Batch, entry AuditEntry) error { return b.audit(entry) }
 
 func (b *Batch) audit(entry AuditEntry) error {

@@ -11,7 +11,7 @@ import (
 // mentions returns the members that a body names with @name, and whether it
 // names all with @room, @all, @everyone, @here or @channel. A body that names more
 // than the limits allow is refused, because nobody would know who of them was called.
-// kept has the names that stand for their former owners. Without an author, no name is a group's.
+// kept has the names that stand for their former owners.
 func (e *Engine) mentions(author *Identity, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
 	names, possible, everyone, err := e.mentionedNames(body)
 	for i := 0; err == nil && i < len(names) && len(users) <= maxMentions; i++ {

@@ -1,6 +1,7 @@
 package oauth
 
 import (
+	"encoding/base64"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -88,7 +89,7 @@ func TestMetadataDocument(t *testing.T) {
 	}
 	s.documents = outbound.New(outbound.Config{Allow: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}})
 	defer s.documents.Close()
-	if c, err := s.fetchClient(t.Context(), host.URL+"/good"); err != nil || !strings.HasPrefix(c.id(), testRequest.Get("client_id")+".~") {
+	if c, err := s.fetchClient(t.Context(), host.URL+"/good"); err != nil || c.id() != testRequest.Get("client_id")+".~"+base64.RawURLEncoding.EncodeToString([]byte(testRequest.Get("redirect_uri"))) {
 		t.Errorf("the client is %+v: %v", c, err)
 	}
 	for _, path := range []string{"/moved", "/other", "/large", "/gone"} {

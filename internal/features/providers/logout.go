@@ -32,7 +32,13 @@ func begunBy(token core.ID, issuer, session string) bool {
 
 // endSignIns revokes the sign-ins of a user for which ends returns true.
 func endSignIns(e *core.Engine, b *core.Batch, user core.ID, ends func(token core.ID) bool) error {
-	list, err := accounts.SignIns(e, b.Tx, user)
+	list, err1 := accounts.SignIns(e, b.Tx, user)
+	phc, _, err2 := b.Tx.Credentials(user)
+	noted, _, err3 := loggedOut.GetOf(b.Tx, user, "")
+	err := core.FirstError(err1, err2, err3)
+	if err == nil && phc != "" && !noted && !slices.ContainsFunc(list, func(s core.SignIn) bool { return isProvidedToken(s.ID) && !ends(s.ID) }) {
+		err = loggedOut.SetIn(b, core.OfUser(user), "", true)
+	}
 	if err != nil {
 		return err
 	}

@@ -57,6 +57,7 @@ func keepGrant(ctx context.Context, e *core.Engine, user core.ID, p ProvidedUser
 	if r == nil {
 		return nil
 	}
+	var lasts time.Duration // of a sign-on without a token
 	_, err := e.Update(ctx, func(u *core.Update) error {
 		if p.refreshToken != "" && len(p.refreshToken+p.Issuer+p.Subject) <= core.MaxRecordValue-200 {
 			return cmp.Or(grants.Set(u, owner, "", grant{identity, p.refreshToken, u.Now()}), deadlines.Remove(u, owner, ""))
@@ -64,10 +65,12 @@ func keepGrant(ctx context.Context, e *core.Engine, user core.ID, p ProvidedUser
 		if g, _, err := grants.GetOf(u, user, ""); err != nil || g.ProviderLink == identity { // some providers send one only once
 			return err
 		}
-		lasts := signOnLasts * r.Every
-		e.Logger().Warn("the provider sent no usable refresh token, so this user must sign on again", "user", user, "within", lasts, "bytes", len(p.refreshToken))
+		lasts = signOnLasts * r.Every
 		return deadlines.Set(u, owner, "", deadline{u.Now() + core.Time(lasts.Milliseconds()), causeNoToken, u.Now()})
 	})
+	if err == nil && lasts > 0 {
+		e.Logger().Warn("the provider sent no usable refresh token, so this user must sign on again", "user", user, "within", lasts, "bytes", len(p.refreshToken))
+	}
 	return err
 }
 

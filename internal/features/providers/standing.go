@@ -29,7 +29,8 @@ type deadline struct {
 
 var (
 	deadlines = core.RecordType[deadline]{Name: "provider.deadline", Owner: lifecycle.User, Personal: true}
-	// loggedOut keeps v0.5.0 from sending digests. This version only removes it.
+	// loggedOut flags a user with a password whose last session from the provider the provider has ended. Without
+	// a Refresher, that is the only sign that they may have left.
 	loggedOut = core.RecordType[bool]{Name: "provider.ended", Owner: lifecycle.User, Personal: true}
 )
 
@@ -41,8 +42,11 @@ func (s *providedSignIn) suspend(b *core.Batch, why cause) error {
 	link, _, err2 := accounts.ProviderLinks.GetOf(b.Tx, s.user, "")
 	already, _, err3 := core.Suspensions.GetOf(b.Tx, s.user, "")
 	due, _, err4 := deadlines.GetOf(b.Tx, s.user, "")
-	err := cmp.Or(err1, err2, err3, err4, s.withdrawAdmin(b), grants.RemoveIn(b, owner, ""), endProvidedSignIns(s.e, b, s.user, core.ID{}))
-	if err != nil || link.Issuer == "" || already {
+	if err := cmp.Or(err1, err2, err3, err4); err != nil || already && link.Issuer != "" {
+		return err // a suspended account would not count as the last administrator, and lose that role
+	}
+	err := cmp.Or(s.withdrawAdmin(b), grants.RemoveIn(b, owner, ""), endProvidedSignIns(s.e, b, s.user, core.ID{}))
+	if err != nil || link.Issuer == "" {
 		return err
 	}
 	switch err := accounts.LeavesAdmin(b, &core.Identity{User: s.user}, s.user); {
@@ -87,7 +91,7 @@ func (u unsuspended) Standing(user core.ID) (core.Standing, error) {
 }
 
 // MayHaveLeft reports whether an active account's person could have left the provider unnoticed: no Refresher
-// watches them, and they have no session.
+// watches them, and they have no session or were logged out by the provider.
 func MayHaveLeft(e *core.Engine, user core.ID) (bool, error) {
 	phc, _, err1 := e.Store().Credentials(user)
 	link, _, err2 := accounts.ProviderLinks.GetOf(e.Store(), user, "") // early releases stored none
@@ -98,6 +102,7 @@ func MayHaveLeft(e *core.Engine, user core.ID) (bool, error) {
 	if err := cmp.Or(err1, err2, err3, err4); err != nil || watched || link.Issuer == "" && (phc != "" || ofBackend) {
 		return false, err
 	}
-	sessions, err := accounts.SignIns(e, e.Store(), user)
-	return len(sessions) == 0, err
+	sessions, err1 := accounts.SignIns(e, e.Store(), user)
+	out, _, err2 := loggedOut.GetOf(e.Store(), user, "")
+	return len(sessions) == 0 || out, cmp.Or(err1, err2)
 }

@@ -253,3 +253,19 @@ func TestMissingClaimMeansNoGroups(t *testing.T) {
 	}
 	x.audited("provider_join_group", "provider_leave_group", "provider_join_group", "provider_leave_group")
 }
+
+func TestSuspendedLastAdministratorKeepsTheRole(t *testing.T) {
+	x := newStaff(t)
+	eve, p := x.hire("eve", "t"), x.describe("eve")
+	p.Role = providers.ProvidedAdmin
+	_, _, err := providers.SignInProvided(t.Context(), x.Engine, p, "")
+	x.Must(err)
+	x.Do(x.Managing(x.Root.User), "adminChangeUser", `{"role":"user"}`)
+	p.Refusal = "a mistake in the rules"
+	for range 2 {
+		_, _, err = providers.SignInProvided(t.Context(), x.Engine, p, "")
+		enginetest.Refusal(t, err, core.CodeForbidden)
+		x.expect(true, eve)
+	}
+	x.Must(x.Administers(x.hire("eve", "t")))
+}

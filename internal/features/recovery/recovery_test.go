@@ -162,6 +162,28 @@ func TestRecoveryKeepsTheIdentityOfAGivenAddress(t *testing.T) {
 	}
 }
 
+func TestPasswordSessionDoesNotKeepDigests(t *testing.T) {
+	x := newTeam(t)
+	x.GiveAddress(x.Ann.User, "ann", true)
+	logout := func(session string) {
+		x.Succeeds(providers.LogoutProvided(t.Context(), x.Engine, providers.ProvidedLogout{Issuer: issuer, Subject: "ann", Session: session}))
+	}
+	for i, step := range []struct {
+		do   func()
+		want bool
+	}{
+		{func() { x.signOn("phone", ""); x.signOn("laptop", "") }, true},
+		{func() { logout("phone") }, true},
+		{func() { logout("laptop") }, false},
+		{func() { x.signOn("laptop", "") }, true},
+	} {
+		step.do()
+		if left, err := providers.MayHaveLeft(x.Engine, x.Ann.User); err != nil || left == step.want || x.Refuses(x.Ann) {
+			t.Errorf("step %d: digests: %t (%v), or the password's session has ended", i, !left, err)
+		}
+	}
+}
+
 func TestHandingBackDropsAChosenAddress(t *testing.T) {
 	const disable, password, enable = `{"disabled":true}`, `{"password":"the owner's"}`, `{"disabled":false}`
 	for name, changes := range map[string][]string{"both": {disable, password, enable}, "password": {password}, "enabling": {disable, enable}} {

@@ -3,7 +3,7 @@ import type { ClientCore } from "@klatch/client/core";
 
 const markersPerCall = 500;
 
-/** Moves many markers in one call, which a reload does not end. It returns false offline, and with a node of an earlier version. */
+/** Stores read markers in batches. The first batch survives a reload. Returns false if a request fails. */
 export async function storeMarkers({ api }: ClientCore, markers: ConversationMarker[]): Promise<boolean> {
   const calls: Promise<unknown>[] = [];
   // Browsers let 64 KiB outlive the page.
