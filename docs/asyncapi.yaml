@@ -1500,6 +1500,7 @@ components:
           event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions'}
           everyone: {type: boolean, description: The whole room is mentioned, const: true}
           id: {$ref: '#/components/schemas/Id'}
+          mention_count: {type: integer, description: 'The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket''s event these include the receiver, if mentioned', minimum: 1}
           mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
           nonce: {type: string}
           reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
@@ -1558,6 +1559,7 @@ components:
           edited_at: {$ref: '#/components/schemas/Time'}
           everyone: {type: boolean}
           id: {$ref: '#/components/schemas/Id'}
+          mention_count: {type: integer, description: As in a message}
           mentions: {type: array, items: {$ref: '#/components/schemas/Id'}}
           room: {$ref: '#/components/schemas/Id'}
           stream: {type: string, description: 'Finished or interrupted, if this is the end of a stream', enum: [open, finished, interrupted]}
@@ -2057,6 +2059,7 @@ components:
         id: {$ref: '#/components/schemas/Id'}
         marks: {type: array, description: 'The parts of the body that match: start and end, in UTF-16 code units as in JavaScript', items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
         matched_attachments: {type: array, description: The indexes of the attachments whose name or description matches, items: {type: integer, minimum: 0}}
+        mention_count: {type: integer, description: 'The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket''s event these include the receiver, if mentioned', minimum: 1}
         mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
         nonce: {type: string}
         reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
@@ -2146,6 +2149,7 @@ components:
         everyone: {type: boolean, description: The whole room is mentioned, const: true}
         id: {$ref: '#/components/schemas/Id'}
         marks: {type: array, description: 'Only in responses to search: see FoundMessage', deprecated: true, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
+        mention_count: {type: integer, description: 'The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket''s event these include the receiver, if mentioned', minimum: 1}
         mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
         nonce: {type: string}
         reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}

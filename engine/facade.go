@@ -2534,6 +2534,9 @@ const MaxPage = core.MaxPage // 200
 //		User
 //		RoomRole Role   `json:"room_role"`
 //		Status   Status `json:"status,omitempty"` // presence, for those who are in the room; in a direct room once the member has read or posted something
+//		// Group names the group that grants the membership, which ends with the last such grant; of several, the
+//		// first by name. Only lists of a room's members have it, and not for guests.
+//		Group string `json:"group,omitempty"`
 //	}
 type Member = core.Member
 
@@ -2606,6 +2609,11 @@ type Membership = core.Membership
 //		// Event is set if the server has worded the message: "arrival" of its author, they have "added" the mentioned
 //		// user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions.
 //		Event string `json:"event,omitempty"`
+//
+//		// MentionCount is the number of mentioned members, if groups raise it above 250. Then mentions has those whom
+//		// the body names, and a few of the others. In a socket's event these include the receiver, if mentioned.
+//		MentionCount int  `json:"mention_count,omitempty" schema:"minimum=1"`
+//		AllMentions  []ID `json:"-"` // with MentionCount: all of them, in order of ID; do not change it
 //	}
 type Message = core.Message
 
@@ -2661,6 +2669,9 @@ type MessageDetails = core.MessageDetails
 //		Everyone bool   `json:"everyone,omitempty"`
 //
 //		Stream StreamState `json:"stream,omitempty"` // finished or interrupted, if this is the end of a stream
+//
+//		MentionCount int  `json:"mention_count,omitempty"` // as in a message
+//		AllMentions  []ID `json:"-"`
 //	}
 type MessageEdited = core.MessageEdited
 

@@ -80,7 +80,7 @@ func (p *participant) countInCrowd(replies []engine.Reply, joined engine.Time, t
 		if !member && !takesPart || !p.add(r) {
 			return
 		}
-		if member && r.ThreadOnly && !r.ID.Origin().Imported() && slices.Contains(r.Mentions, engine.ID{}) {
+		if member && r.ThreadOnly && !r.ID.Origin().Imported() && core.HasID(r.Mentions, engine.ID{}) {
 			p.backlog = backlog{replies: core.UnreadReplySteps}
 			return
 		}

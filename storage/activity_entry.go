@@ -55,7 +55,7 @@ func (p *participant) add(r engine.Reply) bool {
 	case !r.ThreadOnly:
 		p.inRoom = true
 	default:
-		if p.threadOnly = min(p.threadOnly+1, engine.UnreadLimit); slices.Contains(r.Mentions, p.user) {
+		if p.threadOnly = min(p.threadOnly+1, engine.UnreadLimit); core.HasID(r.Mentions, p.user) {
 			p.mentions = min(p.mentions+1, engine.UnreadLimit)
 		}
 	}

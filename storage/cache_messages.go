@@ -26,7 +26,7 @@ func (c *cache) message(room, id engine.ID, load func() (engine.Message, error))
 	mark := c.mark(&tag)
 	m, err := load()
 	if err == nil {
-		c.entries.Set(key[:], &entry{deps: [2]engine.Mark{mark, mark}, value: new(cloneMessage(m))}, int64(2*entryCost+pagesize.Of(&m)))
+		c.entries.Set(key[:], &entry{deps: [2]engine.Mark{mark, mark}, value: new(cloneMessage(m))}, int64(2*entryCost+pagesize.Of(&m)+idSize*m.MentionCount))
 	}
 	return m, err
 }

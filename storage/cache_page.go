@@ -87,7 +87,7 @@ func (p *newestPage) cost() (bytes int64) {
 	for _, m := range p.messages {
 		bytes += int64(cachedMessageCost + len(m.json) + idSize*len(m.Mentions))
 		if m.reacted != nil { // it holds the content a second time
-			bytes += int64(2*cachedMessageCost + len(m.json) + idSize*len(m.reacted.by))
+			bytes += int64(2*cachedMessageCost + len(m.json) + idSize*(len(m.reacted.by)+m.reacted.message.MentionCount))
 		}
 	}
 	return bytes

@@ -1,9 +1,8 @@
 package storage
 
 import (
-	"slices"
-
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/eventline"
 )
 
@@ -103,7 +102,7 @@ func (t *roomTail) unread(user, marker engine.ID, blocked blockSet) engine.Unrea
 		case m.id.Compare(marker) <= 0:
 			return u
 		case m.author == user || blocked.has(m.author):
-		case slices.Contains(m.targets, user) || slices.Contains(m.targets, engine.ID{}):
+		case core.HasID(m.targets, user) || core.HasID(m.targets, engine.ID{}):
 			u.Messages++
 			u.Mentions++
 		case !m.quiet:

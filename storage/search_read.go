@@ -68,7 +68,7 @@ func (s *Store) readCandidate(it *iterator, c *candidate) error {
 		if m.visible() {
 			shown := m.show()
 			c.messages = append(c.messages, shown)
-			cost += entryCost + len(shown.Body)
+			cost += entryCost + len(shown.Body) + idSize*shown.MentionCount
 		}
 	}
 	if err := it.Error(); err != nil {

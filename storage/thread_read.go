@@ -114,6 +114,7 @@ func parseReply(id engine.ID, v []byte) (r engine.Reply, valid bool) {
 		return r, false
 	}
 	r = engine.Reply{ID: id, ThreadOnly: v[0] == 1, User: engine.ID(v[1:])}
+	r.Mentions = slices.Grow(r.Mentions, len(v)/idSize-1)
 	for id := range slices.Chunk(v[1+idSize:], idSize) {
 		r.Mentions = append(r.Mentions, engine.ID(id))
 	}

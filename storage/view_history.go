@@ -193,9 +193,9 @@ func (f *pageFill) add(m *message) {
 		return
 	}
 	if m.edited != nil {
-		f.bytes += len(m.edited.Body)
+		f.bytes += len(m.edited.Body) + len(m.edited.Mentions)
 	} else {
-		f.bytes += len(m.posted.Body)
+		f.bytes += len(m.posted.Body) + len(m.posted.Mentions)
 	}
 	for i := range m.posted.Files {
 		f.bytes += len(m.posted.Files[i].Description)

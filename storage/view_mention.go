@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // targets returns the users whom the message mentions in its present form, sorted and without
@@ -32,17 +33,17 @@ func (m *message) targets() []engine.ID {
 	return slices.Compact(out)
 }
 
-// setTargets changes the index of mentions from one set of users to another.
+// setTargets changes the index of mentions from one sorted list of users to another.
 func (t *Tx) setTargets(m *message, before, after []engine.ID) {
 	for _, u := range before {
-		if !slices.Contains(after, u) {
+		if !core.HasID(after, u) {
 			t.note(t.del(idKey(kindMention, u, m.room, m.id)))
 			t.note(t.del(threadKey(threadMention, u, m.room, m.author, m.id)))
 			t.note(t.del(orderedKey(u, m.id, entryMention)))
 		}
 	}
 	for _, u := range after {
-		if !slices.Contains(before, u) {
+		if !core.HasID(before, u) {
 			t.note(t.set(idKey(kindMention, u, m.room, m.id), slices.Clone(m.author[:])))
 			t.note(t.set(threadKey(threadMention, u, m.room, m.author, m.id), []byte{}))
 			t.indexMention(u, m.room, m.id, m.author)

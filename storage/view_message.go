@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/eventline"
 )
 
@@ -92,6 +93,7 @@ func (m *message) show() engine.Message {
 	} else {
 		out.Event = eventline.Of(m.posted.Body, m.posted.Data)
 	}
+	core.SetMentions(&out, out.Mentions)
 	for _, r := range m.reactions {
 		out.Reactions = append(out.Reactions, engine.ReactionCount{Emoji: r.emoji, Count: r.count})
 	}

@@ -44,6 +44,29 @@ func TestGroupGrantsRoom(t *testing.T) {
 	hasRole("")
 }
 
+func TestGrantedMembership(t *testing.T) {
+	t.Parallel()
+	ada, n, a, _, room := cafe(t)
+	n.register(t, "cyd", "Cyd Charisse")
+	var group, r struct{ ID, Name string }
+	a.call("POST", "/admin/groups", map[string]any{"name": "design", "add": []string{"bob", "cyd"}}, &group)
+	a.call("PUT", "/admin/groups/"+group.ID+"/rooms/"+room, nil, nil)
+	a.call("GET", "/rooms/"+room, nil, &r)
+	ada.Run(chromedp.Reload())
+	const granted = `[...document.querySelectorAll(".member")].filter((e) => /via .@design/.test(e.textContent))`
+	ada.Until("see whom the group admits", granted+`.map((e) => e.querySelector(".handle").textContent).join() === "@cyd"`)
+	ada.ClickOn(granted + `[0]`)
+	ada.reads("person", "@design")
+	ada.Run(chromedp.Reload())
+	ada.Click("Administration")
+	ada.section("Rooms")
+	ada.manage(r.Name, "Members")
+	ada.rowSays("Cyd Charisse", "@design")
+	ada.inspect("granted-members")
+	ada.Click("Make permanent: Cyd Charisse")
+	ada.Until("see no grant", `((text) => text.includes("@cyd") && !text.includes("@design"))(document.querySelector("dialog[open]").textContent)`)
+}
+
 func TestMentionOfFormerName(t *testing.T) {
 	t.Parallel()
 	ada, n, a, _, room := cafe(t)

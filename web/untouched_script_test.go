@@ -153,6 +153,7 @@ func (s *scene) serverStories() []story {
 		{ada.does("adminSetRoomCategory", jsonBody{"category": "drinks"}, sorted), ada.does("adminSetCategories", categories("Beverages"))},
 		{ada.does("adminSetGroup", jsonBody{"name": "design", "add": []string{"bob"}}), ada.does("adminDeleteGroup", nil, former)},
 		{ada.does("adminAttachGroup", nil, staff, granted), ada.does("adminDetachGroup", nil, staff, granted)},
+		{ada.does("adminKeepMember", nil, sorted, "bob")},
 	}
 }
 

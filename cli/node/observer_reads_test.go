@@ -39,6 +39,8 @@ var observedReads = withDeclaredReads(map[string][]string{
 	"listFailedWebhookEvents": {"/admin/outgoing-webhooks/{webhook}/failed"},
 	"adminListMessages":       {"/admin/messages?room={room}", "/admin/messages?user={user}"},
 	"adminListGroupMembers":   {"/admin/groups/" + core.DerivedID("group", observedGroup).String() + "/members"},
+	"getGroup":                {"/groups/" + core.DerivedID("group", observedGroup).String()},
+	"listJoinedGroups":        {"/groups/joined?user={user}"},
 	"adminSearch":             {"/admin/search?q={word}"},
 	"adminListRooms":          {"/admin/rooms?limit=200"},
 	"adminListUsers":          {"/admin/users?search={word}"}, "adminExportUser": {"/admin/users/{user}/export"},

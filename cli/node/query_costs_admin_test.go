@@ -119,6 +119,7 @@ func (w *costWorld) adminRoomWrites() []costRow {
 		w.rootCall("adminChangeRoom", http.StatusOK, "PATCH", room("b-"), func(int) any { return costBody{"archived": true} }).after(add("b-")),
 		w.rootCall("adminDeleteRoom", http.StatusNoContent, "DELETE", room("c-"), nil).after(add("c-")),
 		put(400),
+		w.rootCall("adminKeepMember", http.StatusNoContent, "PUT", func(i int) string { return member(450)(i) + "/permanent" }, nil).after(put(450)),
 		w.rootCall("adminRemoveMember", http.StatusNoContent, "DELETE", member(450), nil).after(put(450)),
 	}
 }

@@ -220,7 +220,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			return json.RawMessage(strings.NewReplacer("{room}", w.rooms[0].String(), "{user}", costNamed(890)(0)).Replace(op.Example))
 		}
 		caller := "root"
-		if op.Command == "" && !op.AdminOnly() && !op.Audited {
+		if creator, _ := features.Creator(op); op.Command == "" && !op.AdminOnly() && !op.Audited && !creator.AdminOnly() {
 			caller = "ann"
 		}
 		row := func(id, path string) costRow {

@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -146,7 +147,11 @@ func walkAdminRooms(t *testing.T, admin, bob caller) {
 
 	admin.do("GET", "/admin/messages/"+m.ID.String(), nil).refused(404, engine.CodeNotFound) // is not in the room
 	admin.do("PUT", path+"/members/admin", map[string]any{"role": ""}).refused(422, engine.CodeInvalidField)
+	var crew struct{ ID engine.ID }
+	admin.do("POST", "/admin/groups", `{"name":"crew","add":["admin"]}`).want(201).into(&crew)
+	admin.do("PUT", "/admin/groups/"+crew.ID.String()+strings.TrimPrefix(path, "/admin"), nil).want(204)
 	admin.do("PUT", path+"/members/admin", map[string]any{"role": "moderator"}).want(204)
+	admin.do("PUT", path+"/members/admin/permanent", nil).want(204)
 	admin.do("GET", "/admin/messages/"+m.ID.String(), nil).want(200)
 	admin.do("GET", "/admin/search?q=from:bob", nil).want(200)
 	admin.do("GET", "/admin/users/bob/export", nil).want(200)

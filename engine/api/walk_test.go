@@ -82,7 +82,11 @@ func walkFeatures(room, victim string, owner, admin caller) {
 			}
 			if creator, found := features.Creator(op); found && op.ID == rt.id {
 				var made struct{ ID engine.ID }
-				who.do(creator.Method, creator.Path, fill.Replace(creator.Example)).want(201).into(&made)
+				maker := who
+				if creator.AdminOnly() {
+					maker = admin
+				}
+				maker.do(creator.Method, creator.Path, fill.Replace(creator.Example)).want(201).into(&made)
 				path = strings.Replace(path, "{"+op.Object()+"}", made.ID.String(), 1)
 			}
 		}

@@ -73,6 +73,8 @@ type Message struct {
 	ThreadOnly bool    `json:"thread_only"` // a reply that only its thread shows
 	Thread     *Thread `json:"thread"`      // nil without replies
 	Event      string  `json:"event"`       // of a message that the server has worded: added or arrival
+
+	MentionCount int `json:"mention_count"` // if groups mention more than 250 members; Mentions then has only some
 }
 
 // Thread summarises the replies to a message.

@@ -64,6 +64,9 @@ func (p permission) checkClass(t *testing.T) {
 
 func (p permission) mustFail(who string, kind int) bool {
 	private := p.inRoom() && roomKinds[kind] != "public"
+	if strings.HasSuffix(p.target, "/v1/groups/{group}") && (who == guestInside || who == guestOutside) {
+		return true // their lists of groups are empty
+	}
 	switch who {
 	case "nobody", "banned", "revoked":
 		return !p.is(feature.Public)

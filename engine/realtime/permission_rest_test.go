@@ -115,7 +115,7 @@ func (s *scene) fill(p permission) (path, body string) {
 	switch {
 	case p.variant == "who is a moderator" || p.variant == "to demote":
 		user = "mod"
-	case p.method == "PUT" && p.variant != "to promote" && !strings.Contains(p.target, "/call/"):
+	case p.method == "PUT" && p.variant != "to promote" && !strings.Contains(p.target, "/call/") && !strings.HasSuffix(p.target, "/permanent"):
 		user = "outsider"
 	case strings.HasPrefix(p.target, "/api/v1/admin/users/{user}"):
 		user = s.target(p)

@@ -94,7 +94,7 @@ var Current = Traffic{
 	Search:          {"get " + search},
 	React:           {"react"},
 	Vote:            {"vote", Then, "get " + message + "/poll"},
-	Status:          {"get /me/account", "PATCH /me/profile", Then, "get /people?ids={me} /groups"},
+	Status:          {"get /me/account", "PATCH /me/profile", Then, "get /people?ids={me} /groups/joined"},
 	Receive:         {"read"},
 	RefetchActivity: {"activity"},
 	RefetchPoll:     {"get " + message + "/poll"},

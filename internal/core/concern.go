@@ -1,7 +1,5 @@
 package core
 
-import "slices"
-
 // Concern is what a message is to one user. It is zero for a user who is not in the message's room,
 // who blocks its author or who may not sign in, for the author, and for those whom an event line does not mention.
 type Concern struct {
@@ -29,5 +27,5 @@ func (e *Engine) ConcernOf(user ID, room Room, m *Message) (c Concern, err error
 
 // IsMentioned reports whether a message mentions the user, by name or by @room.
 func (r *ThreadReader) IsMentioned(m *Message) bool {
-	return slices.Contains(m.Mentions, r.User) || m.Everyone && r.isNamed(m.ID, []ID{{}})
+	return MentionsUser(m, r.User) || m.Everyone && r.isNamed(m.ID, []ID{{}})
 }

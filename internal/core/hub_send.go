@@ -25,6 +25,8 @@ type delivery struct {
 	onlyGuests bool             // it replaces such a one
 	bulk       bool             // a crowd receives it
 	frames     [maxWires][]byte // encoded on first need, then shared
+
+	chunks map[int]*delivery // its variants, while it is being sent (mentions_crowd.go)
 }
 
 // entry is one published event as sessions see it.
@@ -195,7 +197,11 @@ func (h *hub) deliverLocked(en *entry, audience []*Session, d *delivery) {
 		h.sendDetailsLocked(audience, n, d.bulk)
 	}
 	en.details = nil // the ring would keep the quoted text after its deletion
+	if d.crowd() != nil {
+		d.chunks = map[int]*delivery{}
+	}
 	h.tellLocked(audience, d)
+	d.chunks = nil // the ring does not count their size
 }
 
 func (h *hub) audienceLocked(d *delivery) []*Session {
@@ -214,6 +220,9 @@ func (h *hub) audienceLocked(d *delivery) []*Session {
 func (h *hub) sendLocked(s *Session, d *delivery) {
 	if s.limited && !s.identity.scope.admits(d) || s.guest && (d.noGuests || s.hiddenFromGuest(d)) || d.onlyGuests && !s.guest {
 		return
+	}
+	if d.crowd() != nil {
+		d = d.mentioning(s.identity.User)
 	}
 	if len(s.blocks) > 0 {
 		if d = s.blocks.filter(d); d == nil {

@@ -35,7 +35,7 @@ func (h *hub) tellLocked(audience []*Session, d *delivery) {
 // timeLocked is sendLocked, and measures the time if the connection supports it.
 func (h *hub) timeLocked(s *Session, d *delivery) {
 	conn, ok := s.conn.(TimedConn)
-	if !ok || s.limited || s.guest || len(s.blocks) > 0 {
+	if !ok || s.limited || s.guest || len(s.blocks) > 0 || d.chunks != nil {
 		h.sendLocked(s, d)
 		return
 	}

@@ -27,18 +27,22 @@ func (e *Engine) mentions(author *Identity, room ID, body string, kept map[strin
 			users = append(users, id)
 		}
 	}
-	if err == nil && len(names) > 0 {
+	named, limit := len(users), maxMentions
+	if err == nil && len(names) > 0 && named <= limit {
 		if resolve := Slot[MentionResolver](e).Load(); resolve != nil {
 			users, err = (*resolve)(e, author, room, names, users)
 		}
+		if HasOwnStore(e) { // another store would show the whole list
+			limit = MaxCrowd
+		}
 	}
-	if len(users) > maxMentions {
-		err = InvalidField("body", "too_long", fmt.Sprintf("a message may mention at most %d members; @room mentions all", maxMentions))
+	if len(users) > limit {
+		err = InvalidField("body", "too_long", fmt.Sprintf("a message may mention at most %d members; @room mentions all", limit))
 	}
 	if err != nil {
 		return nil, false, err
 	}
-	return users, everyone, nil
+	return storedMentions(users, named), everyone, nil
 }
 
 // MentionResolver adds to users the members that some names stand for. Users may have those names too.

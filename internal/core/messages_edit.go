@@ -69,7 +69,11 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 	if err != nil {
 		return Message{}, Receipt{}, err
 	}
-	receipt, err := e.WriteSized(ctx, WriteOverhead+len(m.Body)+len(m.Data), func(b *Batch) (err error) {
+	size := WriteOverhead + len(m.Body) + len(m.Data)
+	if edit != nil {
+		size += len(edit.Mentions) * len(ID{})
+	}
+	receipt, err := e.WriteSized(ctx, size, func(b *Batch) (err error) {
 		if err := e.checkEdit(b, m, edit != nil, c.Data != ""); err != nil {
 			return err
 		}

@@ -244,7 +244,7 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		if err != nil || m.Deleted {
 			return nil, err
 		}
-		return toRoom(&MessageEdited{"message_edited", m.Room, m.ID, m.User, m.Body, m.EditedAt, m.Mentions, m.Everyone, m.Stream}), nil
+		return toRoom(&MessageEdited{"message_edited", m.Room, m.ID, m.User, m.Body, m.EditedAt, m.Mentions, m.Everyone, m.Stream, m.MentionCount, m.AllMentions}), nil
 	case *Deleted:
 		m, err := e.store.Message(ev.Room, p.Message, ID{})
 		if err != nil {
@@ -307,9 +307,10 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 func messageOf(ev *Event, p *Posted) Message {
 	m := Message{
 		ID: ev.ID(), Room: ev.Room, User: ev.User, Body: p.Body, At: ev.Stamp.Time(), Nonce: p.Nonce,
-		ReplyTo: p.ReplyTo, Mentions: p.Mentions, Everyone: p.Everyone, Files: p.Attachments(ev.ID()),
+		ReplyTo: p.ReplyTo, Everyone: p.Everyone, Files: p.Attachments(ev.ID()),
 		Data: p.AppData(), ThreadOnly: p.ThreadOnly, System: ev.User == SystemUserID, Event: eventline.Of(p.Body, p.Data),
 	}
+	SetMentions(&m, p.Mentions)
 	if p.Stream {
 		m.Stream = StreamOpen
 	}

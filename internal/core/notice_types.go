@@ -161,6 +161,9 @@ type MessageEdited struct {
 	Everyone bool   `json:"everyone,omitempty"`
 
 	Stream StreamState `json:"stream,omitempty"` // finished or interrupted, if this is the end of a stream
+
+	MentionCount int  `json:"mention_count,omitempty"` // as in a message
+	AllMentions  []ID `json:"-"`
 }
 
 // MessageData is the new data of a message.

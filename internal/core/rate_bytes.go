@@ -23,7 +23,8 @@ func (e *Engine) chargePost(who *Identity, ev *Event) error {
 	if len(ev.Data) < messageTokenBytes/8 {
 		return nil
 	}
-	return e.charge(who, e.userRate, jsondata.Size(messageOf(ev, ev.Payload.(*Posted)))/e.messageTokenBytes())
+	m := messageOf(ev, ev.Payload.(*Posted))
+	return e.charge(who, e.userRate, jsondata.Size(m)/e.messageTokenBytes()+m.MentionCount/maxMentions)
 }
 
 // chargeEdit is chargePost for a new body, which may be nil, and new data.

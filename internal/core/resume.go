@@ -336,7 +336,7 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event, wasLarge bool) (to
 				}
 				r.named[n.User] = n.Author != nil
 			}
-			if own := s.blocks.filter(&d); own != nil && !(s.guest && s.hiddenFromGuest(own)) {
+			if own := s.blocks.filter(d.mentioning(s.identity.User)); own != nil && !(s.guest && s.hiddenFromGuest(own)) {
 				told = append(told, own.notice)
 			}
 		}

@@ -87,6 +87,9 @@ type Member struct {
 	User
 	RoomRole Role   `json:"room_role"`
 	Status   Status `json:"status,omitempty"` // presence, for those who are in the room; in a direct room once the member has read or posted something
+	// Group names the group that grants the membership, which ends with the last such grant; of several, the
+	// first by name. Only lists of a room's members have it, and not for guests.
+	Group string `json:"group,omitempty"`
 }
 
 // Role is the role of a member in a room.
@@ -147,6 +150,11 @@ type Message struct {
 	// Event is set if the server has worded the message: "arrival" of its author, they have "added" the mentioned
 	// user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions.
 	Event string `json:"event,omitempty"`
+
+	// MentionCount is the number of mentioned members, if groups raise it above 250. Then mentions has those whom
+	// the body names, and a few of the others. In a socket's event these include the receiver, if mentioned.
+	MentionCount int  `json:"mention_count,omitempty" schema:"minimum=1"`
+	AllMentions  []ID `json:"-"` // with MentionCount: all of them, in order of ID; do not change it
 }
 
 // ReactionCount is how many users reacted with one emoji.

@@ -44,7 +44,10 @@ func Message(b []byte, m *core.Message) (_ []byte, err error) {
 	}
 	b = Flag(b, `,"system":`, m.System)
 	b = Text(b, `,"stream":`, string(m.Stream))
-	return append(Text(b, `,"event":`, m.Event), '}'), err
+	if b = Text(b, `,"event":`, m.Event); m.MentionCount != 0 {
+		b = number(b, `,"mention_count":`, m.MentionCount)
+	}
+	return append(b, '}'), err
 }
 
 func reaction(b []byte, r *core.ReactionCount) []byte {
@@ -83,5 +86,6 @@ func User(b []byte, u *core.User) []byte {
 func Member(b []byte, m *core.Member) []byte {
 	b = User(b, &m.User)
 	b = String(append(b[:len(b)-1], `,"room_role":`...), m.RoomRole.String())
-	return append(Text(b, `,"status":`, string(m.Status)), '}')
+	b = Text(b, `,"status":`, string(m.Status))
+	return append(Text(b, `,"group":`, m.Group), '}')
 }

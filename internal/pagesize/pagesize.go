@@ -18,6 +18,7 @@ const (
 	keySize    = 16 // a field's name and punctuation
 	scalarSize = 28 // an ID, a time or a number
 	flagSize   = 12
+	longList   = 250 // items; a shorter list is not worth a look at its tag
 )
 
 // Of estimates the size of a value in JSON. The estimate is rarely too low, and for small values
@@ -40,6 +41,8 @@ func size(v reflect.Value) (n int) {
 				}
 			} else if f.Kind() == reflect.Bool {
 				n += flagSize // also if false: a reader's own reaction must not change the length of a page
+			} else if f.Kind() == reflect.Slice && f.Len() > longList && v.Type().Field(i).Tag.Get("json") == "-" {
+				n += f.Len() // it is not sent, but a page must not read any number of them
 			} else if !f.IsZero() {
 				n += keySize + size(f)
 			}

@@ -117,7 +117,7 @@ func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err err
 	if err != nil {
 		return Group{}, err
 	}
-	return g.view(e.Store())
+	return g.view(e.Store(), maxListed)
 }
 
 // create returns a new group, whose record the caller saves.

@@ -26,15 +26,36 @@ func parseClaim(text *string) (string, error) {
 	return name + "=" + value, core.CheckText("claim", *text, 1, maxClaim)
 }
 
+// follower is a group that follows a claim.
+type follower struct {
+	group
+	claim string
+}
+
+// followers leaves a sign-on one read for each of them.
+var followers = core.Derived[[]follower]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (list []follower, err error) {
+	for _, s := range []core.Subject{records.Subject(e), generations.Subject(e), claims.Subject(e)} {
+		marks.Add(e, s)
+	}
+	all, err := claims.List(e.Store(), core.OfServer)
+	for _, r := range all {
+		g, failed := load(e.Store(), idAt(r.Key, 0))
+		if err = cmp.Or(err, core.IgnoreNotFound(failed)); g.key == r.Key {
+			list = append(list, follower{g, r.Value})
+		}
+	}
+	return list, err
+}}
+
 // Claims returns the claims that groups follow, with unknown results.
 func Claims(e *core.Engine) (claimcheck.Results, error) {
 	if e.AppMode() {
 		return nil, nil
 	}
-	all, err := claims.List(e.Store(), core.OfServer)
-	results := claimcheck.Results{}
-	for _, r := range all {
-		results[r.Value] = claimcheck.Unknown
+	all, err := followers.Get(e, core.ID{})
+	results := make(claimcheck.Results, len(all))
+	for _, f := range all {
+		results[f.claim] = claimcheck.Unknown
 	}
 	return results, err
 }
@@ -42,17 +63,23 @@ func Claims(e *core.Engine) (claimcheck.Results, error) {
 // Follow updates a person's groups and rooms at a sign-on. A person who is not admitted only leaves.
 //
 // It never writes a group's own record, whose notice goes to everybody.
-func Follow(b *core.Batch, user core.ID, results claimcheck.Results, admitted bool) error {
-	all, err := claims.List(b.Tx, core.OfServer)
+func Follow(e *core.Engine, b *core.Batch, user core.ID, results claimcheck.Results, admitted bool) error {
+	all, err := followers.Get(e, core.ID{})
 	var changed []group
 	for i := 0; err == nil && i < len(all); i++ {
-		g, missing := load(b.Tx, idAt(all[i].Key, 0))
-		in, failed := g.has(b.Tx, user)
-		switch err = cmp.Or(core.IgnoreNotFound(missing), failed); {
-		case err != nil || g.key != all[i].Key:
-		case !in && results[all[i].Value] == claimcheck.Has && admitted:
+		var in bool
+		in, err = all[i].has(b.Tx, user)
+		result := results[all[i].claim]
+		joins, leaves := !in && result == claimcheck.Has && admitted, in && result == claimcheck.Lacks
+		if err != nil || !joins && !leaves {
+			continue
+		}
+		g, missing := load(b.Tx, all[i].ID) // the batch may have changed it
+		switch err = core.IgnoreNotFound(missing); {
+		case err != nil || g.key != all[i].key:
+		case joins:
 			changed, err = append(changed, g), cmp.Or(g.add(b, user, false), g.auditClaim(b, "provider_join_group", user))
-		case in && results[all[i].Value] == claimcheck.Lacks:
+		default:
 			changed, err = append(changed, g), cmp.Or(g.remove(b, user), g.auditClaim(b, "provider_leave_group", user))
 		}
 	}

@@ -14,7 +14,8 @@
 // # Guarantees
 //
 //   - Once nodes have the same events, a membership that a group created lasts only while some group grants
-//     it, whatever its role has become. Other memberships stay.
+//     it, whatever its role has become, and even if somebody adds the person again. Other memberships stay, and
+//     so do those that an administrator has made permanent.
 //   - People who leave a granted room, or are removed from it, stay out until the grant ends and begins again.
 //   - Groups grant nothing to guests, or to people who are banned from the room.
 //   - A new group inherits nothing from a deleted one of its name.

@@ -17,6 +17,16 @@ var Feature = feature.Feature{
 		ID: "listGroups", Access: feature.WideRead, Summary: "The groups of people; all on one page",
 		Method: "GET", Path: "/groups", Shared: shared, Handler: feature.Handle(list),
 	}, {
+		ID: "listGroupNames", Access: feature.WideRead, Summary: "The groups without their people; all on one page",
+		Method: "GET", Path: "/groups/names", Shared: sharedNames, Handler: feature.Handle(listNames),
+	}, {
+		ID: "listJoinedGroups", Access: feature.WideRead, Summary: "The groups of one person",
+		Method: "GET", Path: "/groups/joined", Handler: feature.Handle(listOfUser),
+		Params: []feature.Parameter{{Name: "user", Key: "groupsUser", Schema: "Id", Description: "The person's id; default: the caller"}},
+	}, {
+		ID: "getGroup", Access: feature.WideRead, Summary: "A group with up to 100 of its people",
+		Method: "GET", Path: "/groups/{group}", Handler: feature.Handle(get),
+	}, {
 		ID: "adminListGroups", Access: feature.Admin, Summary: "List the groups with their rooms",
 		Method: "GET", Path: "/admin/groups", Command: "group list", Handler: feature.Handle(adminList),
 	}, {

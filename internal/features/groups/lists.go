@@ -22,14 +22,16 @@ type Group struct {
 // Fields implements feature.Details.
 func (g *Group) Fields(string) []string { return []string{"id", g.ID.String(), "name", g.Name} }
 
-// view costs the same for all large groups.
-func (g *group) view(store core.FullStore) (Group, error) {
+// view lists at most n people. It costs the same for all large groups.
+func (g *group) view(store core.FullStore, n int) (Group, error) {
 	ids, whole, err1 := g.people(store, 2*maxListed)
 	ids, err2 := withoutDeleted(store, ids)
-	return Group{g.ID, g.Name, ids[:min(len(ids), maxListed)], !whole || len(ids) > maxListed}, cmp.Or(err1, err2)
+	return Group{g.ID, g.Name, ids[:min(len(ids), n)], !whole || len(ids) > n}, cmp.Or(err1, err2)
 }
 
-// GroupList is all groups, in order of name.
+const maxInList = 100 * maxListed // people of all groups in a GroupList
+
+// GroupList is all groups, in order of name. With more than 100 groups, each lists its share of 10,000 people.
 type GroupList feature.WholeList[Group]
 
 func shared(e *core.Engine, who *core.Identity) []core.Subject {
@@ -43,10 +45,67 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (GroupList, error)
 	if c.Engine.Restricted(c.Who) {
 		return feature.All[Group](nil, nil)
 	}
-	all, err := loadAll(c.Engine.Store())
+	all, err := catalog.Get(c.Engine, core.ID{})
 	items := make([]Group, len(all))
 	for i := 0; err == nil && i < len(all); i++ {
-		items[i], err = all[i].view(c.Engine.Store())
+		items[i], err = all[i].view(c.Engine.Store(), min(maxListed, maxInList/len(all)))
+	}
+	return feature.All(items, err)
+}
+
+func get(_ context.Context, c *feature.Call, _ feature.None) (Group, error) {
+	g, err := load(c.Engine.Store(), c.Object)
+	if err != nil || c.Engine.Restricted(c.Who) {
+		return Group{}, core.FirstError(err, core.ErrNotFound)
+	}
+	return g.view(c.Engine.Store(), maxListed)
+}
+
+// GroupName is a group without its people.
+type GroupName struct {
+	ID   core.ID `json:"id"`
+	Name string  `json:"name" schema:"Name"`
+	Size int     `json:"size" schema:"minimum=0"` // the number of its people; it may be ten minutes old
+}
+
+// GroupNameList is some groups, in order of name.
+type GroupNameList feature.WholeList[GroupName]
+
+// sharedNames leaves out the members' records: each sign-on may change them, and all groups would be counted again.
+func sharedNames(e *core.Engine, who *core.Identity) []core.Subject {
+	return slices.DeleteFunc(shared(e, who), func(s core.Subject) bool { return s == members.Subject(e) })
+}
+
+func listNames(_ context.Context, c *feature.Call, _ feature.None) (GroupNameList, error) {
+	return namesWith(c, func([]core.ID) bool { return true })
+}
+
+func listOfUser(_ context.Context, c *feature.Call, _ feature.None) (GroupNameList, error) {
+	user, err := feature.IDField("user", c.Query.Get("user"))
+	if err != nil {
+		return GroupNameList{}, err
+	}
+	existing, err := withoutDeleted(c.Engine.Store(), []core.ID{cmp.Or(user, c.Who.User)})
+	if len(existing) == 0 {
+		return feature.All[GroupName](nil, err)
+	}
+	return namesWith(c, func(people []core.ID) bool { return core.HasID(people, existing[0]) })
+}
+
+// namesWith lists the groups whose people match.
+func namesWith(c *feature.Call, match func(people []core.ID) bool) (GroupNameList, error) {
+	if c.Engine.Restricted(c.Who) {
+		return feature.All[GroupName](nil, nil)
+	}
+	var items []GroupName
+	all, err := catalog.Get(c.Engine, core.ID{})
+	for i := 0; err == nil && i < len(all); i++ {
+		var people []core.ID
+		if people, err = rosters.Get(c.Engine, all[i].ID); err == nil && match(people) {
+			var size int
+			size, err = sizes.Get(c.Engine, all[i].ID)
+			items = append(items, GroupName{all[i].ID, all[i].Name, size})
+		}
 	}
 	return feature.All(items, err)
 }
@@ -82,18 +141,17 @@ func (l *AdminGroupList) Rows() [][]string {
 
 func adminList(_ context.Context, c *feature.Call, _ feature.None) (AdminGroupList, error) {
 	store := c.Engine.Store()
-	all, err1 := loadAll(store)
+	all, err1 := catalog.Get(c.Engine, core.ID{})
 	attached, err2 := attachedRooms(store)
 	items, err := make([]AdminGroup, len(all)), cmp.Or(err1, err2)
 	for i, g := range all {
-		people, err1 := rosters.Get(c.Engine, g.ID)
-		people, err2 := withoutDeleted(store, people)
-		claim, _, err3 := claims.Get(store, core.OfServer, g.key)
-		rooms, err4 := core.Each(attached[g.key], func(id core.ID) (GroupRoom, error) {
+		size, err1 := sizes.Get(c.Engine, g.ID)
+		claim, _, err2 := claims.Get(store, core.OfServer, g.key)
+		rooms, err3 := core.Each(attached[g.key], func(id core.ID) (GroupRoom, error) {
 			r, err := store.Room(id)
 			return GroupRoom{id, r.Name}, err
 		})
-		items[i], err = AdminGroup{g.ID, g.Name, len(people), claim, rooms}, cmp.Or(err, err1, err2, err3, err4)
+		items[i], err = AdminGroup{g.ID, g.Name, size, claim, rooms}, cmp.Or(err, err1, err2, err3)
 	}
 	return feature.All(items, err)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	maxGroups = 100
+	maxGroups = 2000
 	maxListed = 100 // IDs that fit into a group's record
 )
 
@@ -148,10 +148,12 @@ func sorted(ids []core.ID) []core.ID {
 	return slices.Compact(ids)
 }
 
-func contains(sorted []core.ID, id core.ID) bool {
-	_, found := slices.BinarySearchFunc(sorted, id, core.ID.Compare)
-	return found
-}
+// catalog caches all groups, in order of name.
+var catalog = core.Derived[[]group]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) ([]group, error) {
+	marks.Add(e, records.Subject(e))
+	marks.Add(e, generations.Subject(e))
+	return loadAll(e.Store())
+}}
 
 // rosters caches all people of each group, at 16 bytes a person. A deleted group has none.
 var rosters = core.Derived[[]core.ID]{Build: func(e *core.Engine, id core.ID, marks *core.Marks) ([]core.ID, error) {
@@ -164,6 +166,16 @@ var rosters = core.Derived[[]core.ID]{Build: func(e *core.Engine, id core.ID, ma
 	}
 	ids, _, err := g.people(e.Store(), math.MaxInt)
 	return ids, err
+}}
+
+// sizes caches the number of each group's people, without deleted accounts.
+var sizes = core.Derived[int]{Build: func(e *core.Engine, id core.ID, marks *core.Marks) (int, error) {
+	for _, s := range subjects(e) {
+		marks.Add(e, s)
+	}
+	people, err1 := rosters.Get(e, id)
+	people, err2 := withoutDeleted(e.Store(), people)
+	return len(people), cmp.Or(err1, err2)
 }}
 
 func subjects(e *core.Engine) []core.Subject {

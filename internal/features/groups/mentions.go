@@ -45,22 +45,23 @@ func mentioned(e *core.Engine, author *core.Identity, room core.ID, names []stri
 // appendPresent appends those people who are in a room. It reads the shorter of the two lists, and stops when
 // there are more than a message may mention.
 func appendPresent(users []core.ID, store core.FullStore, room core.ID, people []core.ID) ([]core.ID, error) {
+	named := sorted(slices.Clone(users))
 	r, err := store.Room(room)
 	for after := (core.ID{}); err == nil && r.Members < len(people); {
 		var page []core.Member
 		page, err = store.Members(room, after, core.MaxPage)
 		for _, m := range page {
-			if after = m.ID; contains(people, m.ID) && !slices.Contains(users, m.ID) {
+			if after = m.ID; core.HasID(people, m.ID) && !core.HasID(named, m.ID) {
 				users = append(users, m.ID)
 			}
 		}
-		if len(page) < core.MaxPage || len(users) > core.PresenceLimit {
+		if len(page) < core.MaxPage || len(users) > core.MaxCrowd {
 			return users, err
 		}
 	}
-	for i := 0; err == nil && i < len(people) && len(users) <= core.PresenceLimit; i++ {
+	for i := 0; err == nil && i < len(people) && len(users) <= core.MaxCrowd; i++ {
 		var role core.Role
-		if role, err = store.Role(room, people[i]); role != core.RoleNone && !slices.Contains(users, people[i]) {
+		if role, err = store.Role(room, people[i]); role != core.RoleNone && !core.HasID(named, people[i]) {
 			users = append(users, people[i])
 		}
 	}

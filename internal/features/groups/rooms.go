@@ -148,7 +148,7 @@ func outdated(e *core.Engine, room core.ID) (users []core.ID, err error) {
 	})
 	err = cmp.Or(err, scan(store, seats.Name, room.String()+"/", func(r core.RecordSet) bool {
 		user := idAt(r.Key, 1)
-		if seated = append(seated, user); !contains(covered, user) {
+		if seated = append(seated, user); !core.HasID(covered, user) {
 			users = append(users, user)
 		}
 		return true
@@ -156,7 +156,7 @@ func outdated(e *core.Engine, room core.ID) (users []core.ID, err error) {
 	seated = sorted(seated)
 	for _, user := range covered {
 		var joins bool
-		if err == nil && !contains(seated, user) {
+		if err == nil && !core.HasID(seated, user) {
 			joins, err = gr.mayJoin(user)
 		}
 		if joins {
@@ -180,12 +180,11 @@ func applyInSteps(ctx context.Context, e *core.Engine, last *core.Receipt, room 
 	return commitEach(ctx, e, last, users, func(b *core.Batch, some []core.ID) error { return apply(b, room, some...) })
 }
 
-// SetRole is Batch.SetRole for a change by hand. Groups undo neither a join nor a leave.
+// SetRole is Batch.SetRole for a change by hand. Groups undo neither a join nor a leave. A granted
+// membership stays granted.
 func SetRole(b *core.Batch, room, user core.ID, role core.Role, by core.ID) error {
 	had, err := b.Tx.Role(room, user)
 	switch {
-	case err == nil && had == role && role == core.RoleMember && by != user: // added again, now by hand
-		return seats.RemoveIn(b, core.OfServer, keyOf(room, user))
 	case err != nil || had == role:
 		return err
 	case had == core.RoleNone:

@@ -85,9 +85,6 @@ func TestChangesByHand(t *testing.T) {
 	x.has("ann cyd")
 	x.set("design", `"add":["bob"]`)
 	x.has("ann bob cyd")
-	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Bob.User, core.RoleMember))
-	x.set("design", `"remove":["bob"]`)
-	x.has("ann bob cyd")
 }
 
 func TestMistakesAreRefused(t *testing.T) {
@@ -221,19 +218,27 @@ func TestStaleNodes(t *testing.T) {
 	}
 }
 
-func TestLargeGroup(t *testing.T) {
-	x := newTeam(t)
-	names := make([]string, 600)
-	x.Succeeds(x.Write(t.Context(), func(b *core.Batch) (err error) {
-		for i := 0; err == nil && i < len(names); i++ {
+// fill adds new accounts to a group.
+func (x team) fill(group string, n int) (ids []core.ID) {
+	names := make([]string, n)
+	x.Succeeds(x.Write(x.T.Context(), func(b *core.Batch) (err error) {
+		for i := 0; err == nil && i < n; i++ {
 			names[i] = fmt.Sprint("person", i)
-			err = b.CreateExternal(core.DerivedID("test", names[i]), names[i], "")
+			ids = append(ids, core.DerivedID("test", names[i]))
+			err = b.CreateExternal(ids[i], names[i], "")
 		}
 		return err
 	}))
-	for some := range slices.Chunk(append(names, "bob"), 100) {
-		x.set("staff", `"add":["`+strings.Join(some, `","`)+`"]`)
+	for some := range slices.Chunk(names, 100) {
+		x.set(group, `"add":["`+strings.Join(some, `","`)+`"]`)
 	}
+	return ids
+}
+
+func TestLargeGroup(t *testing.T) {
+	x := newTeam(t)
+	x.fill("staff", 600)
+	x.set("staff", `"add":["bob"]`)
 	var list groups.GroupList
 	x.Must(json.Unmarshal([]byte(x.Do(enginetest.As(x.Ann), "listGroups", "")), &list))
 	if g := list.Items[0]; len(g.Members) != 100 || !g.Partial {
@@ -256,8 +261,6 @@ func TestLargeGroup(t *testing.T) {
 	if r, _ := x.Store().Room(x.Tea); r.Members != 602 || len(joins) > core.PresenceLimit {
 		t.Errorf("the room has %d members, and one received %d joins", r.Members, len(joins))
 	}
-	_, _, err := x.Post(t.Context(), x.Ann, core.NewMessage{Room: x.Tea, Body: "@staff"})
-	enginetest.Refusal(t, err, core.CodeInvalidField)
 
 	x.Do(x.about("staff"), "adminDeleteGroup", "")
 	x.grant("staff", `"add":[]`)

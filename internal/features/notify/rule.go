@@ -104,8 +104,8 @@ func (r *Rule) Wait(n News) time.Duration {
 type Audience struct {
 	Users []core.ID // in order
 
-	named, inThread []core.ID
-	everyone        bool
+	named, crowd, inThread []core.ID
+	everyone               bool
 }
 
 // Rank says how likely news is to notify a user, without reading anything about them.
@@ -125,7 +125,7 @@ func (a *Audience) Rank(user core.ID) Rank {
 	switch {
 	case slices.Contains(a.named, user):
 		return Named
-	case a.everyone:
+	case a.everyone || core.HasID(a.crowd, user):
 		return withEveryone
 	case found:
 		return inThread
@@ -143,7 +143,8 @@ func (r *Rule) Candidates(ev *core.Event) (n News, a Audience, err error) {
 			return n, Audience{}, nil
 		}
 		n.Call = eventline.Of(p.Body, p.Data) == "call"
-		m = core.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Mentions: p.Mentions, Everyone: p.Everyone}
+		m = core.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Everyone: p.Everyone}
+		core.SetMentions(&m, p.Mentions)
 	case *core.Edited:
 		if n.Message = p.Message; p.End == "" {
 			return n, Audience{}, nil
@@ -194,13 +195,13 @@ func (r *Rule) audience(id core.ID, m *core.Message) (a Audience, err error) {
 	if err = errors.Join(err, err1, err2, err3); err != nil {
 		return a, err
 	}
-	if a.named, a.everyone = m.Mentions, m.Everyone; m.ThreadOnly {
+	if a.named, a.crowd, a.everyone = m.Mentions, m.AllMentions, m.Everyone; m.ThreadOnly {
 		ofRoom, ofServer = nil, nil
 	}
 	if m.Everyone || room.Direct || r.engine.AppMode() && !m.ThreadOnly || len(ofRoom)+len(ofServer) > room.Members {
 		a.Users, err = members(store, id)
 	} else {
-		a.Users = slices.Concat(m.Mentions, ofRoom, ofServer, a.inThread)
+		a.Users = slices.Concat(m.Mentions, m.AllMentions, ofRoom, ofServer, a.inThread)
 	}
 	return a, err
 }

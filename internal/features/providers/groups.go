@@ -31,20 +31,25 @@ func (s *providedSignIn) followClaims(b *core.Batch, kind string) error {
 	if s.claims == nil || len(*s.claims) == 0 {
 		return nil
 	}
-	results := maps.Clone(*s.claims)
+	results, known := maps.Clone(*s.claims), map[string]bool{}
 	for rule, result := range results {
 		name, _, _ := strings.Cut(rule, "=")
-		key := core.DerivedID(kind+" at "+s.Issuer, name).String()
-		carried, _, err := carriedClaims.Get(b.Tx, core.OfServer, key)
+		key := func() string { return core.DerivedID(kind+" at "+s.Issuer, name).String() }
+		var err error
+		carried, read := known[name] // thousands of groups may follow one claim
+		if !read {
+			carried, _, err = carriedClaims.Get(b.Tx, core.OfServer, key())
+			known[name] = carried
+		}
 		switch {
 		case carried && result == claimcheck.Missing:
 			results[rule] = claimcheck.Lacks
 		case err == nil && !carried && (result == claimcheck.Has || result == claimcheck.Lacks):
-			err = carriedClaims.SetIn(b, core.OfServer, key, true)
+			known[name], err = true, carriedClaims.SetIn(b, core.OfServer, key(), true)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return groups.Follow(b, s.user, results, s.refused == nil)
+	return groups.Follow(s.e, b, s.user, results, s.refused == nil)
 }

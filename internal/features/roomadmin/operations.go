@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/jsonid"
 )
@@ -29,6 +30,9 @@ var Feature = feature.Feature{Name: "room", Operations: []feature.Operation{
 		Command: "members", Usage: "list the members of a room", Samples: []string{"lobby"}},
 	{ID: "adminSetMember", Access: feature.Admin, Summary: "Add a user to a room, or change the role",
 		Method: "PUT", Path: "/admin/rooms/{room}/members/{user}", Errors: feature.Conflict, Params: rooms.AnnounceParams, Handler: feature.Handle(setMember)},
+	{ID: "adminKeepMember", Access: feature.Admin, Summary: "Make a membership permanent, so that it outlasts the groups that grant it",
+		Method: "PUT", Path: "/admin/rooms/{room}/members/{user}/permanent", Handler: feature.Handle(groups.Keep),
+		Command: "keep", Samples: []string{"lobby ada"}, Done: "{user} stays in {room} without a group"},
 	{ID: "adminAddEveryone", Access: feature.Admin, Summary: "Add existing accounts to a public room, in steps: repeat with next as cursor until it is null",
 		Method: "POST", Path: "/admin/rooms/{room}/members/all", Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addAll)},
 	{ID: "adminRemoveMember", Access: feature.Admin, Summary: "Remove a user from a room",

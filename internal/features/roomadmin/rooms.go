@@ -6,6 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/nameindex"
 )
@@ -102,7 +103,7 @@ func AdminMembers(e *core.Engine, who *core.Identity, room, after core.ID, limit
 	for i := range members {
 		members[i].Status = e.StatusOf(members[i].ID)
 	}
-	return members, next, nil
+	return members, next, groups.Label(e, who, room, members)
 }
 
 // AdminSetMember sets a user's role in any room except direct ones. RoleNone removes the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 	"github.com/klatch-chat/klatch/internal/pagesize"
@@ -18,15 +19,16 @@ type MemberList struct {
 	Next   *string           `json:"next" schema:"Cursor"`
 	People []profiles.Person `json:"people,omitzero"` // with details=true: those of the members who have a profile or are inactive
 
-	// If page is set, AppendJSON writes it with these statuses in the place of Items.
+	// If page is set, AppendJSON writes it with these statuses and groups in the place of Items.
 	page     *memberPage
 	statuses []core.Status
+	groups   []string
 }
 
 // AppendJSON implements jsonout.Appender.
 func (l MemberList) AppendJSON(b []byte) ([]byte, error) {
 	if b = append(b, `{"items":`...); l.page != nil {
-		b = l.page.appendJSON(b, l.statuses)
+		b = l.page.appendJSON(b, l.statuses, l.groups)
 	} else {
 		b = jsonout.List(b, l.Items, jsonout.Member)
 	}
@@ -65,6 +67,9 @@ func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberLi
 	if role != core.RoleNone {
 		l.statuses, err = c.Engine.StatusesIn(r, c.Who.User, page.ids)
 	}
+	if err == nil {
+		l.groups, err = groups.Granting(c.Engine, c.Who, c.Room, page.ids)
+	}
 	if err == nil && details {
 		l.People, err = page.people.For(c)
 	}
@@ -80,8 +85,8 @@ type memberPage struct {
 	more   bool
 }
 
-// appendJSON appends the list of members. statuses may be nil.
-func (p *memberPage) appendJSON(b []byte, statuses []core.Status) []byte {
+// appendJSON appends the list of members. statuses and granting may be nil.
+func (p *memberPage) appendJSON(b []byte, statuses []core.Status, granting []string) []byte {
 	b = append(b, '[')
 	start := int32(0)
 	for i, end := range p.ends {
@@ -90,6 +95,9 @@ func (p *memberPage) appendJSON(b []byte, statuses []core.Status) []byte {
 		}
 		if b = append(b, p.text[start:end]...); statuses != nil {
 			b = jsonout.Text(b, `,"status":`, string(statuses[i]))
+		}
+		if granting != nil {
+			b = jsonout.Text(b, `,"group":`, granting[i])
 		}
 		b, start = append(b, '}'), end
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/nameindex"
 	"github.com/klatch-chat/klatch/internal/pagesize"
@@ -115,7 +116,7 @@ func listSorted(c *feature.Call, details bool) (l MemberList, err error) {
 		c.Next = base64.RawURLEncoding.EncodeToString(append([]byte{groupOf(rows[last].Status)}, keys[last]...))
 		l.Next = new(c.Next)
 	}
-	if details {
+	if err = groups.Label(c.Engine, c.Who, c.Room, l.Items); err == nil && details {
 		l.People, err = profiles.OfMembers(c, l.Items)
 	}
 	return l, err

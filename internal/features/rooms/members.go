@@ -140,7 +140,7 @@ func Members(e *core.Engine, who *core.Identity, room, after core.ID, limit int)
 	if err := addStatuses(e, who, r, role, members); err != nil {
 		return nil, false, err
 	}
-	return members, more, nil
+	return members, more, groups.Label(e, who, room, members)
 }
 
 // addStatuses adds the presence that a caller with a role in the room may see.

@@ -132,7 +132,7 @@ func (c *roomCounter) others() (n int, err error) {
 	for range countPages {
 		page, err := c.store.History(c.room, core.Range{After: c.seen.advance(after), Limit: countPageSize, Collapsed: true}, core.ID{})
 		for _, m := range page.Items {
-			if c.isUnread(m.ID, m.User) && !m.Deleted && m.Event == "" && !m.Everyone && !slices.Contains(m.Mentions, c.user) {
+			if c.isUnread(m.ID, m.User) && !m.Deleted && m.Event == "" && !m.Everyone && !core.MentionsUser(&m, c.user) {
 				n++
 			}
 		}

@@ -377,6 +377,7 @@ export const words: Words = {
   participants: (names) => `المشاركون: ${names}`,
   closeThread: "إغلاق سلسلة الردود",
   andMore: (n) => `و${n} غيرهم`,
+  viaGroup: (name) => `عبر ${name}`,
   someOfGroup: "بعض أعضاء هذه المجموعة",
   actions: "إجراءات الرسالة",
   moreActions: "إجراءات أخرى",

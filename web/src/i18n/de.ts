@@ -371,6 +371,7 @@ export const words: Words = {
   participants: (names) => `Beteiligt: ${names}`,
   closeThread: "Thread schließen",
   andMore: (n) => `und ${n} weitere`,
+  viaGroup: (name) => `über ${name}`,
   someOfGroup: "Einige Mitglieder dieser Gruppe",
   actions: "Nachrichtenaktionen",
   moreActions: "Weitere Aktionen",

@@ -338,6 +338,7 @@ export const enLazy = {
   participants: (names: string) => `Participants: ${names}`,
   closeThread: "Close thread",
   andMore: (n: number) => `and ${n} more`,
+  viaGroup: (name: string) => `via ${name}`,
   someOfGroup: "Some of this group’s members",
 
   files: "Files",

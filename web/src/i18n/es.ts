@@ -371,6 +371,7 @@ export const words: Words = {
   participants: (names) => `Participantes: ${names}`,
   closeThread: "Cerrar el hilo",
   andMore: (n) => `y ${n} más`,
+  viaGroup: (name) => `por ${name}`,
   someOfGroup: "Algunos miembros de este grupo",
   actions: "Acciones del mensaje",
   moreActions: "Más acciones",

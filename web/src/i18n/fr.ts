@@ -371,6 +371,7 @@ export const words: Words = {
   participants: (names) => `Participants\u00a0: ${names}`,
   closeThread: "Fermer le fil",
   andMore: (n) => plural(n, { one: "et # autre", other: "et # autres" }),
+  viaGroup: (name) => `via ${name}`,
   someOfGroup: "Quelques membres de ce groupe",
   actions: "Actions sur le message",
   moreActions: "Plus d’actions",

@@ -1,5 +1,8 @@
-import type { Group } from "@klatch/client";
+import type { GroupName } from "@klatch/client";
 import { SharedList } from "./shared-list.ts";
 
-/** The groups of people. */
-export const groups = /* @__PURE__ */ new SharedList<readonly Group[]>([]);
+/** All groups, without their people. */
+export const groups = /* @__PURE__ */ new SharedList<readonly GroupName[]>([]);
+
+/** The groups of the user. */
+export const myGroups = /* @__PURE__ */ new SharedList<readonly GroupName[]>([]);

@@ -1,8 +1,8 @@
-import type { EmojiList, GroupList, Notice } from "@klatch/client";
+import type { EmojiList, GroupNameList, Notice } from "@klatch/client";
 import type { ClientCore } from "@klatch/client/core";
 import { base } from "../offline/base-path.ts";
 import { customEmoji } from "./custom-emoji.ts";
-import { groups } from "./groups.ts";
+import { groups, myGroups } from "./groups.ts";
 import { mayHaveMissed } from "./missed.ts";
 import type { SharedList } from "./shared-list.ts";
 
@@ -11,7 +11,8 @@ const retryDelay = 10_000;
 
 /** Keeps the groups and the custom emoji current from their first use on. */
 export function followSharedLists(core: ClientCore): void {
-  follow(core, "groups", groups, ({ items }: GroupList) => items);
+  follow(core, "groups/names", groups, ({ items }: GroupNameList) => items);
+  follow(core, "groups/joined", myGroups, ({ items }: GroupNameList) => items);
   follow(core, "emoji", customEmoji, ({ items }: EmojiList) => new Map(items.map((e) => [e.name, base + e.url])), withEmoji);
 }
 
@@ -23,13 +24,14 @@ function withEmoji(known: ReadonlyMap<string, string>, n: Notice): ReadonlyMap<s
 }
 
 /** `change` returns the list after an event, if the event says enough. */
-function follow<Wire, T extends Iterable<unknown>>({ api, events, store }: ClientCore, name: "groups" | "emoji", list: SharedList<T>, convert: (response: Wire) => T, change?: (known: T, n: Notice) => T | undefined): void {
+function follow<Wire, T extends Iterable<unknown>>({ api, events, store }: ClientCore, path: `groups/${string}` | "emoji", list: SharedList<T>, convert: (response: Wire) => T, change?: (known: T, n: Notice) => T | undefined): void {
+  const name = path === "emoji" ? path : "groups";
   let request: Promise<void> | undefined; // undefined while the list is outdated
   let answered: typeof request;
   let soon: Promise<unknown> | undefined;
   const load = (): void => {
-    if (request || !store.myId || (store.watching && !list.wanted)) return;
-    const mine: Promise<void> = (request = api.request<Wire>("GET", `/${name}`).then(convert).then(
+    if (request || !store.myId || ((store.watching || name === "groups") && !list.wanted)) return;
+    const mine: Promise<void> = (request = api.request<Wire>("GET", `/${path}`).then(convert).then(
       (now) => void (request === (answered = mine) && JSON.stringify([...now]) !== JSON.stringify([...list.known.peek()]) && (list.known.value = now)),
       () => void setTimeout(() => request === mine && outdate(), retryDelay),
     ));

@@ -119,7 +119,7 @@ const responses: Record<string, unknown> = {
   preferences: { notifications: {}, rooms: [] },
   blocks: { users: [], rooms: [] },
   people: { items: [{ user: me }] },
-  ...Object.fromEntries(["categories", "seen", "later", "pause", "community", "retention", "groups", "emoji"].map((name) => [name, { items: [] }])),
+  ...Object.fromEntries(["categories", "seen", "later", "pause", "community", "retention", "names", "joined", "emoji"].map((name) => [name, { items: [] }])),
 };
 
 function respond(path: string): object {
@@ -207,7 +207,7 @@ test("an untouched page loads what is outdated in one frame a period, however ma
     await wait(1100);
   }
   const frames = sent();
-  expect(frames[0]).toMatchObject({ type: "get", paths: ["/groups", "/me/categories"] });
+  expect(frames[0]).toMatchObject({ type: "get", paths: ["/groups/names", "/me/categories"] });
   expect(frames.length).toBeLessThanOrEqual(6); // an event may fall into the moment after each turn
 });
 
@@ -278,7 +278,7 @@ test("the next action loads what is outdated, in one frame", async () => {
   await settle();
   page.click();
   await settle();
-  expect(sent()).toMatchObject([{ type: "get", paths: ["/groups", "/emoji", `/rooms/${hall}/rights`, `/rooms/${hall}/messages/${unloaded}`] }]);
+  expect(sent()).toMatchObject([{ type: "get", paths: ["/groups/names", "/emoji", `/rooms/${hall}/rights`, `/rooms/${hall}/messages/${unloaded}`] }]);
 });
 
 test("reading a message or a reply to everybody causes only the markers", async () => {

@@ -1176,6 +1176,8 @@ export interface FoundMessage {
   everyone?: boolean;
   /** The indexes of the attachments whose name or description matches */
   matched_attachments?: number[];
+  /** The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket's event these include the receiver, if mentioned */
+  mention_count?: number;
   /** The members that the body mentions */
   mentions?: string[];
   nonce?: string;
@@ -1239,7 +1241,7 @@ export interface GroupChange {
   remove?: string[];
 }
 
-/** All groups, in order of name */
+/** All groups, in order of name. With more than 100 groups, each lists its share of 10,000 people */
 export interface GroupList {
   items: Group[];
   next: null;
@@ -1249,6 +1251,20 @@ export interface GroupList {
 export interface GroupMemberList {
   items: User[];
   next: string | null;
+}
+
+/** A group without its people */
+export interface GroupName {
+  id: string;
+  name: string;
+  /** The number of its people; it may be ten minutes old */
+  size: number;
+}
+
+/** Some groups, in order of name */
+export interface GroupNameList {
+  items: GroupName[];
+  next: null;
 }
 
 /** A room that a group grants */
@@ -1598,6 +1614,8 @@ export interface Member {
   room_role: RoleInRoom;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+  /** Names the group that grants the membership, which ends with the last such grant; of several, the first by name. Only lists of a room's members have it, and not for guests */
+  group?: string;
   /** Presence, for those who are in the room; in a direct room once the member has read or posted something */
   status?: "online" | "away" | "busy" | "offline";
 }
@@ -1628,6 +1646,8 @@ export interface Message {
   event?: string;
   /** The whole room is mentioned */
   everyone?: boolean;
+  /** The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket's event these include the receiver, if mentioned */
+  mention_count?: number;
   /** The members that the body mentions */
   mentions?: string[];
   nonce?: string;
@@ -3049,6 +3069,8 @@ export interface ServerMessage {
   event?: string;
   /** The whole room is mentioned */
   everyone?: boolean;
+  /** The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket's event these include the receiver, if mentioned */
+  mention_count?: number;
   /** The members that the body mentions */
   mentions?: string[];
   nonce?: string;
@@ -3106,6 +3128,8 @@ export interface ServerMessageEdited {
   body: string;
   edited_at: string;
   everyone?: boolean;
+  /** As in a message */
+  mention_count?: number;
   mentions?: string[];
   /** Finished or interrupted, if this is the end of a stream */
   stream?: "open" | "finished" | "interrupted";

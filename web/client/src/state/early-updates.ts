@@ -8,6 +8,7 @@ export interface Edit {
   edited_at: string;
   mentions: string[];
   everyone: boolean;
+  mention_count?: number;
   /** Set if this edit ends a stream. */
   stream?: Message["stream"];
 }
@@ -85,14 +86,14 @@ export class EarlyUpdates {
 /** Returns a message after an edit. A newer edit wins. */
 export function edited(m: Message, edit: Edit): Message {
   if (m.deleted || (m.edited_at && m.edited_at > edit.edited_at)) return m;
-  const { stream: _before, ...rest } = m;
+  const { stream: _before, mention_count: _count, ...rest } = m;
   const { stream, ...content } = edit;
   return { ...rest, ...content, ...(stream ? { stream } : {}) };
 }
 
 /** Returns the edit that an event or a message contains. */
-export function editOf({ body, edited_at = "", mentions = [], everyone = false, stream }: Pick<Message, keyof Edit>): Edit {
-  return { body, edited_at, mentions, everyone, stream };
+export function editOf({ body, edited_at = "", mentions = [], everyone = false, stream, mention_count }: Pick<Message, keyof Edit>): Edit {
+  return { body, edited_at, mentions, everyone, stream, ...(mention_count ? { mention_count } : {}) };
 }
 
 /** Returns a message with other data; undefined removes it. */

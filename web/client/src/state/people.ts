@@ -95,7 +95,8 @@ export class People {
     };
     if (user.username) this.users.set(user.id, user);
     if (n.status) this.presence.set(n.user, n.status);
-    const member: Member = { ...user, room_role: n.role ?? "member" };
+    const group = this.members.peek(n.room)?.find((m) => m.id === n.user)?.group; // a new role keeps the grant
+    const member: Member = { ...user, room_role: n.role ?? "member", ...(group ? { group } : {}) };
     this.members.update(n.room, (had) => [...had.filter((m) => m.id !== n.user), member]);
   }
 

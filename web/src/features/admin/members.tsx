@@ -25,8 +25,12 @@ export function showMembers(chat: Chat, r: AdminRoom): void {
   const path = `/admin/rooms/${r.id}/members`;
   const row = (m: Member): Row => ({
     ...userRow(m),
+    details: [`@${m.username}`, m.group && common.viaGroup(isolated(`@${m.group}`))],
     control: <RoleForm member={m} save={(role) => change("PUT", `${path}/${m.id}`, { role })} />,
-    buttons: [{ label: words.removePerson, run: () => change("DELETE", `${path}/${m.id}`) }],
+    buttons: [
+      ...(m.group ? [{ label: words.makePermanent, run: () => change("PUT", `${path}/${m.id}/permanent`) }] : []),
+      { label: words.removePerson, run: () => change("DELETE", `${path}/${m.id}`) },
+    ],
   });
   const add = (people: User[]): Promise<void> => addPeople(chat, r.id, people, true).finally(() => revision.value++);
   show(`${common.members} · ${roomName(r)}`, [

@@ -39,8 +39,8 @@ export async function people(chat: Chat, room: string, typed: string, finder: Me
     note: [!byName(m) && `@${m.username}`, inside.length === 0 && words.notInRoom, colleaguesOf(chat).known(m.id)?.status].filter(Boolean).join(" · "),
     text: `@${byName(m) ? m.display_name : m.username} `,
   }));
-  for (const { id, name, members: ids, partial } of teams) {
-    if (name.startsWith(typed)) choices.splice(name === typed ? 0 : most - 1, 0, { key: id, sign: "", icon: "users", user: "", label: `@${name}`, note: partial ? "" : words.people(ids.length), text: `@${name} ` });
+  for (const { id, name, size } of teams) {
+    if (name.startsWith(typed)) choices.splice(name === typed ? 0 : most - 1, 0, { key: id, sign: "", icon: "users", user: "", label: `@${name}`, note: words.people(size), text: `@${name} ` });
   }
   const everyone = ["room", "channel", "everyone"].find((name) => name.startsWith(typed));
   if (!import.meta.env.WIDGET && everyone && mayMentionEveryone(room) && !chat.store.rooms.peek(room)?.direct) {

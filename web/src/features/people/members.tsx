@@ -10,6 +10,7 @@ import { addLayer } from "../../state/layers.ts";
 import { MemberLists } from "../../state/member-lists.ts";
 import { can } from "../../state/rights.ts";
 import { byName } from "../../text/collate.ts";
+import { isolated } from "../../text/isolate.ts";
 import { hasWords } from "../../text/matching.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/icon.tsx";
@@ -127,6 +128,7 @@ function Person({ member: m }: { member: Member }) {
   const profile = colleaguesOf(chat).listed(m.id);
   const note = profile?.inactive ? words.alone.disabled : profile?.status;
   const role = (profile?.user ?? m).role === "guest" ? words.role.guest : words.role[m.room_role];
+  const standing = [role, m.group && words.viaGroup(isolated(`@${m.group}`))].filter(Boolean).join(" · ");
   const content = (
     <>
       <span class="face">
@@ -142,7 +144,7 @@ function Person({ member: m }: { member: Member }) {
         </span>
         <span class="hidden">{status && words.status[status]}</span>
       </span>
-      {role && <span class="role">{role}</span>}
+      {standing && <span class="role" title={m.group && standing}>{standing}</span>}
     </>
   );
   return (

@@ -8,6 +8,7 @@ import { mentionedNames } from "../../markdown/display-names.ts";
 import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { loadGroup } from "../../state/group-people.ts";
 import { groups } from "../../state/groups.ts";
 import { can } from "../../state/rights.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -29,7 +30,8 @@ async function outsidersOf(m: Message): Promise<User[]> {
   if (names.length === 0) return [];
   const mentioned = m.mentions ?? [];
   const teams = (await groups.loaded()).filter((g) => names.includes(g.name));
-  const ids = new Set([...(mayMentionEveryone(m.room) ? teams.flatMap((g) => g.members) : []), ...mentioned]);
+  const reached = mayMentionEveryone(m.room) && !m.mention_count ? await Promise.all(teams.map(loadGroup)) : []; // with a count, `mentioned` is incomplete
+  const ids = new Set([...reached.flatMap((g) => g.members), ...mentioned]);
   const known = ids.size > 0 ? (await api.request<PersonList>("GET", `/people?ids=${[...ids].slice(0, maxPeople).join()}`)).items : [];
   const others = names.filter((name) => !known.some((p) => p.user.username === name) && !teams.some((g) => g.name === name)).slice(0, maxLookups);
   const found = await Promise.all(others.map(async (name) => (await api.searchUsers(name, 1)).items.filter((u) => u.username === name)));

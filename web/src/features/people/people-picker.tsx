@@ -7,6 +7,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { loadGroup } from "../../state/group-people.ts";
 import { groups } from "../../state/groups.ts";
 import { isGuest } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
@@ -78,7 +79,8 @@ class Picker {
     const { items } = await api.searchUsers(text.trim(), mostFound + 1 + this.people.peek().length);
     const taken = new Set([this.me, ...this.people.peek().map((p) => p.id)]);
     const name = text.trim().replace(/^@/, "").toLowerCase();
-    const teams = (await groups.loaded()).filter((g) => !g.partial && g.name.startsWith(name) && g.members.some((id) => !taken.has(id)) && new Set([...taken, ...g.members]).size <= this.most + 1);
+    const named = (await groups.loaded()).filter((g) => g.name.startsWith(name) && g.size > 0 && g.size <= this.most + 1);
+    const teams = (await Promise.all(named.slice(0, 4).map(loadGroup))).filter((g) => !g.partial && g.members.some((id) => !taken.has(id)) && new Set([...taken, ...g.members]).size <= this.most + 1);
     return [...(await Promise.all(teams.slice(0, 2).map(foundGroup))), ...items.filter((u) => !taken.has(u.id)).map(foundUser)].slice(0, mostFound);
   }
 

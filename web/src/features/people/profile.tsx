@@ -8,7 +8,7 @@ import { locale } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
-import { groups } from "../../state/groups.ts";
+import { useGroupsOf } from "../../state/group-people.ts";
 import { MemberLists } from "../../state/member-lists.ts";
 import { isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
@@ -47,13 +47,13 @@ export function Person(props: PersonProps) {
     colleaguesOf(chat).refresh(id);
     return () => stops.forEach((stop) => stop && stop());
   }, [id]);
+  const teams = useGroupsOf(id, chat.store.myId).map((g) => isolated(`@${g.name}`));
   const user = people.users.get(id);
   if (!user) return null;
   const profile = colleaguesOf(chat).get(id);
   const presence = people.presence.get(id);
   const name = chat.names.nameOf(id);
   const time = profile?.time_zone && timeIn(profile.time_zone, chat.store.now());
-  const teams = groups.value.filter((g) => g.members.includes(id)).map((g) => isolated(`@${g.name}`));
   const state = profile?.inactive ? words.alone.disabled : [presence && words.status[presence], user.bot && words.bot, profile?.user.role === "guest" && words.guest].filter(Boolean).join(" · ");
   return (
     <Popover anchor={anchor} title={name}>

@@ -1,7 +1,8 @@
-import type { Group } from "@klatch/client";
+import type { GroupName } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { useChat } from "../../state/context.ts";
+import { useGroup } from "../../state/group-people.ts";
 import { shownName } from "../../state/user-names.ts";
 import { byName } from "../../text/collate.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -9,13 +10,14 @@ import { Popover } from "../../ui/popover.tsx";
 import { showPerson } from "../people/open-dialog.tsx";
 
 /** Lists the people of a group. Each leads to their profile. */
-export function GroupMembers({ group, anchor }: { group: Group; anchor: Element }) {
+export function GroupMembers({ group, anchor }: { group: GroupName; anchor: Element }) {
   const chat = useChat();
-  const users = group.members.flatMap((id) => colleaguesOf(chat).get(id)?.user ?? chat.store.people.users.get(id) ?? []);
+  const people = useGroup(group);
+  const users = (people?.members ?? []).flatMap((id) => colleaguesOf(chat).get(id)?.user ?? chat.store.people.users.get(id) ?? []);
   users.sort((a, b) => byName(shownName(a), shownName(b)));
   return (
     <Popover anchor={anchor} title={`@${group.name}`}>
-      <p class="hint">{group.partial ? words.someOfGroup : words.people(group.members.length)}</p>
+      <p class="hint">{people?.partial ? words.someOfGroup : words.people(people?.members.length ?? group.size)}</p>
       <div class="popover-menu group-members">
         {users.map((u) => (
           <button key={u.id} type="button" onClick={() => showPerson(chat, u.id, anchor)}>

@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 import { mentionedNames } from "../../markdown/display-names.ts";
 import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
+import { useGroup } from "../../state/group-people.ts";
 import { groups } from "../../state/groups.ts";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
 import { addStyles } from "../../ui/styles.ts";
@@ -37,12 +38,13 @@ export function OtherMention({ m, name, text }: { m: Message; name: string; text
     };
     if (wanted) load().catch(() => requests.delete(m));
   }, [wanted, m.id, m.body]);
+  const group = import.meta.env.WIDGET ? undefined : groups.value.find((g) => g.name === name);
+  // If the body also names everybody whom it mentions, only the group's people say whether it has reached any.
+  const people = useGroup(!unexplained && ids.every((id) => store.people.users.get(id)) ? group : undefined);
   const user = ids.includes(owner) ? store.people.users.get(owner) : undefined;
   if (user) return <bdi class="mention" data-user={user.id} title={import.meta.env.WIDGET ? undefined : `@${user.username}`}>{chat.names.mentionOf(user)}</bdi>;
   if (import.meta.env.WIDGET) return <>{text}</>;
-  // The page may know only some of a group's people.
-  const group = groups.value.find((g) => g.name === name && (unexplained || g.members.some((id) => ids.includes(id))));
-  if (!group) return <>{text}</>;
+  if (!group || !(unexplained || people?.members.some((id) => ids.includes(id)))) return <>{text}</>;
   const show = (anchor: Element): void => openLazyDialog(() => import("./group-members.tsx"), ({ GroupMembers }) => <GroupMembers group={group} anchor={anchor} />);
   return <button type="button" class="mention" dir="ltr" aria-haspopup="dialog" onClick={(e) => show(e.currentTarget)}>{text}</button>;
 }

@@ -26,6 +26,7 @@ import { PinLabel } from "../pins/controls.tsx";
 import { ballotOf } from "../polls/ballot.ts";
 import { withReferences } from "../references/lazy-references.ts";
 import { namesIn } from "../references/names.tsx";
+import { namesMyGroup } from "./crowd-mention.ts";
 import type { GroupEntry } from "./event-groups.ts";
 import { eventLine } from "./event-line.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
@@ -58,7 +59,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
   const sender = head ? senderOf(m, author) : "";
   const handle = sender ? `@${author!.username}` : authorless ? "" : chat.names.handleOf(m.user);
   const me = store.me.value?.id ?? "";
-  const named = m.user !== me && m.event !== "call" && (m.everyone || m.mentions?.includes(me));
+  const named = m.user !== me && m.event !== "call" && (m.everyone || m.mentions?.includes(me) || namesMyGroup(m));
   useLayoutEffect(() => () => selection.forget(entry.key), [entry.key]); // at once, or it could forget a later row with this key
   return (
     <article

@@ -1,0 +1,102 @@
+package groups
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// groupsByRoom caches the attached groups of all rooms, in order of name.
+var groupsByRoom = core.Derived[map[core.ID][]group]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (map[core.ID][]group, error) {
+	for _, s := range []core.Subject{records.Subject(e), generations.Subject(e), attachments.Subject(e)} {
+		marks.Add(e, s)
+	}
+	all, err := catalog.Get(e, core.ID{})
+	if len(all) == 0 || err != nil {
+		return nil, err
+	}
+	attached, err := attachedRooms(e.Store())
+	byRoom := map[core.ID][]group{}
+	for _, g := range all {
+		for _, room := range attached[g.key] {
+			byRoom[room] = append(byRoom[room], g)
+		}
+	}
+	return byRoom, err
+}}
+
+// Granting returns core.Member.Group for a page of a room's members, or nil if the caller sees none. The result
+// is shared. A room without groups costs no read, and neither does a page that was listed before.
+func Granting(e *core.Engine, who *core.Identity, room core.ID, users []core.ID) ([]string, error) {
+	if byRoom, err := groupsByRoom.Get(e, core.ID{}); err != nil || byRoom[room] == nil || e.Restricted(who) || core.ScopeOf(who).HasRooms() {
+		return nil, err
+	}
+	page := sha256.New()
+	for i := range users {
+		page.Write(users[i][:])
+	}
+	names, err := core.Part(e, page.Sum(slices.Concat([]byte("granting"), room[:])), nil, func(marks *core.Marks) (*[]string, int, error) {
+		for _, s := range append(subjects(e), attachments.Subject(e), seats.Subject(e)) {
+			marks.Add(e, s)
+		}
+		const stringSize = 16
+		names, err := readGranting(e, room, users)
+		return &names, len(names) * stringSize, err
+	})
+	return *names, err
+}
+
+func readGranting(e *core.Engine, room core.ID, users []core.ID) ([]string, error) {
+	names := make([]string, len(users))
+	byRoom, err := groupsByRoom.Get(e, core.ID{})
+	for _, g := range byRoom[room] {
+		people, failed := rosters.Get(e, g.ID)
+		err = cmp.Or(err, failed)
+		for i := 0; err == nil && i < len(users); i++ {
+			if names[i] != "" || !core.HasID(people, users[i]) {
+				continue
+			}
+			var seated bool
+			if _, seated, err = seats.Get(e.Store(), core.OfServer, keyOf(room, users[i])); seated {
+				names[i] = g.Name
+			}
+		}
+	}
+	return names, err
+}
+
+// Label sets Group in a page of a room's members.
+func Label(e *core.Engine, who *core.Identity, room core.ID, page []core.Member) error {
+	users := make([]core.ID, len(page))
+	for i := range page {
+		users[i] = page[i].ID
+	}
+	names, err := Granting(e, who, room, users)
+	for i, name := range names {
+		page[i].Group = name
+	}
+	return err
+}
+
+var errNoMember = &core.Error{Code: core.CodeNotFound, Message: "the user is not a member of this room"}
+
+// Keep is the handler that makes a membership permanent.
+func Keep(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	user, err := c.Engine.FindUser(c.Path["user"])
+	if err != nil {
+		return none, err
+	}
+	c.User = user.ID
+	return none, c.Update(ctx, func(u *core.Update) error {
+		_, err1 := u.Room(c.Room)
+		role, err2 := u.Role(c.Room, user.ID)
+		if err := cmp.Or(err1, err2); err != nil || role == core.RoleNone { // their seat keeps them out
+			return core.FirstError(err, errNoMember)
+		}
+		return seats.Remove(u, core.OfServer, keyOf(c.Room, user.ID))
+	})
+}
