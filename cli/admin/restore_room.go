@@ -23,6 +23,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/roomcopy"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -71,7 +72,7 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 	if err := r.unpackFiles(ctx, c, from, filepath.Join(dir, "room")); err != nil {
 		return err
 	}
-	result, err := r.run(ctx)
+	result, err := r.run(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -151,6 +152,8 @@ type roomResult struct {
 	ExpiresBefore engine.Time `json:"expires_before,omitempty"`
 	// ByDeleted counts the restored messages of accounts that are deleted now.
 	ByDeleted int `json:"messages_of_deleted_accounts,omitempty"`
+	// Gains is the access that the copy gives beyond its original.
+	Gains roomrestore.Gains `json:"gains_access,omitzero"`
 	missingFiles
 }
 
@@ -158,6 +161,8 @@ func (r roomResult) print(c *cli.Context) (err error) {
 	switch {
 	case c.Bool("json"):
 		err = terminal.WriteJSON(c.App.Writer, r)
+	case c.Bool("dry-run"):
+		_, err = fmt.Fprintf(c.App.Writer, "would restore the room %s\n", r.Name)
 	case r.Repaired:
 		_, err = fmt.Fprintf(c.App.Writer, "the room %s was restored before, and is repaired: %d files are back, and its messages are unchanged\n", r.Name, r.Files)
 	case !r.At.IsZero():

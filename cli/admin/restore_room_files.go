@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/roomcopy"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -59,12 +60,23 @@ func (r *roomRestore) unpackFiles(ctx context.Context, c *cli.Context, from, dir
 
 // run sends the contents before the events, so that no interruption leaves a message without its
 // files. It also sends those that the node has: a sweep may be about to remove them.
-func (r *roomRestore) run(ctx context.Context) (result roomResult, err error) {
+func (r *roomRestore) run(ctx context.Context, c *cli.Context) (result roomResult, err error) {
 	if _, refused := r.node.MakeRoom(ctx, r.copy.Name, func(func(*engine.Event) error) error { return nil }); refused != nil {
+		if c.Bool("dry-run") {
+			return result, refused
+		}
 		if result, err = r.repair(ctx); err != nil || !result.Repaired {
 			err = errors.Join(refused, err)
 		}
 		return result, err
+	}
+	plan, err := r.prepare(ctx, c)
+	if err != nil || c.Bool("dry-run") {
+		return roomResult{RoomMade: control.RoomMade{Name: r.copy.Name}, Gains: plan.Gains}, err
+	}
+	types, with := slices.Clone(features.Records()), roomcopy.Options{Without: plan.Lapsed, Copied: map[engine.ID]engine.ID{}}
+	for i, t := range types {
+		types[i].NoCopy = t.NoCopy || c.Bool("without-groups") && groups.IsRoomRecord(t.Name)
 	}
 	for h := range r.wanted {
 		if err := r.send(ctx, h); err != nil {
@@ -72,7 +84,7 @@ func (r *roomRestore) run(ctx context.Context) (result roomResult, err error) {
 		}
 	}
 	made, err := r.node.MakeRoom(ctx, r.copy.Name, func(give func(*engine.Event) error) error {
-		return r.copy.Events(ctx, r.store, features.Records(), func(e *engine.Event) error {
+		return r.copy.EventsWith(ctx, r.store, types, with, func(e *engine.Event) error {
 			if e.Kind == engine.KindPosted {
 				r.oldest = cmp.Or(r.oldest, e.Stamp.Time())
 				r.authors[e.User]++
@@ -80,7 +92,10 @@ func (r *roomRestore) run(ctx context.Context) (result roomResult, err error) {
 			return give(e)
 		})
 	})
-	return roomResult{RoomMade: made, Files: r.sent}, err
+	if err == nil && plan.Replaces {
+		err = r.replace(plan, made.Room, with.Copied)
+	}
+	return roomResult{RoomMade: made, Files: r.sent, Gains: plan.Gains}, err
 }
 
 // repair completes the room that has the name, if it is an earlier copy of the same room. Its

@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -70,6 +71,8 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("POST /files/keep", h.keepFiles)
 	mux.HandleFunc("POST /files/check", h.checkFiles)
 	mux.HandleFunc("POST /store/room", h.restoreRoom)
+	mux.HandleFunc("POST "+roomrestore.PreparePath, h.prepareRoom)
+	mux.HandleFunc("POST "+roomrestore.ReplacePath, h.replaceRoom)
 	mux.HandleFunc("POST /import/{step}", h.importHandler())
 	return mux
 }

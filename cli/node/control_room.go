@@ -12,6 +12,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 )
 
 // Bounds of the events of a restored room that are written at once. Posts of users come in between.
@@ -44,6 +46,30 @@ func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	reply(w, control.RoomMade{Room: m.room.String(), Name: name, Messages: m.messages})
+}
+
+func (h *controlHandler) prepareRoom(w http.ResponseWriter, r *http.Request) {
+	serveRestoreStep(w, r, func(in roomrestore.Saved) (any, error) {
+		return roomrestore.Prepare(r.Context(), (*core.Engine)(h.engine), in)
+	})
+}
+
+func (h *controlHandler) replaceRoom(w http.ResponseWriter, r *http.Request) {
+	serveRestoreStep(w, r, func(in roomrestore.Replacement) (any, error) {
+		return struct{}{}, roomrestore.Replace(context.WithoutCancel(r.Context()), (*core.Engine)(h.engine), in)
+	})
+}
+
+func serveRestoreStep[In any](w http.ResponseWriter, r *http.Request, step func(In) (any, error)) {
+	const maxBody = 64 << 20 // a million members with seats
+	var in In
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&in); err != nil {
+		refuse(w, http.StatusBadRequest, err)
+	} else if out, err := step(in); err != nil {
+		refuse(w, http.StatusServiceUnavailable, control.Sentence(err))
+	} else {
+		reply(w, out)
+	}
 }
 
 // repairRoom adds the events that an earlier version left out of a restored room.

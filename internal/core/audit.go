@@ -40,7 +40,7 @@ type AuditEntry struct {
 
 var (
 	auditLog = RecordType[AuditEntry]{
-		Name: "server.audit", Owner: lifecycle.Server,
+		Name: "server.audit", Owner: lifecycle.Server, NoCopy: true,
 		Refs: lifecycle.Refs{"id": lifecycle.Other, "by": lifecycle.WeakUser, "user": lifecycle.WeakUser, "room": lifecycle.WeakRoom, "object": lifecycle.Other},
 	}
 	auditTexts = RecordType[string]{Name: "audit.text", Owner: lifecycle.User | lifecycle.Room, NoCopy: true} // by the entry's key and the field

@@ -70,7 +70,7 @@ const (
 // user without sessions, because every session that resumes would read those of the server.
 var (
 	openStreams = RecordType[ID]{
-		Name: "stream.open", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.WeakMessage},
+		Name: "stream.open", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.WeakMessage}, NoCopy: true,
 		Refs: lifecycle.Refs{"": lifecycle.WeakRoom},
 	}
 	streamsOwner = OfUser(DerivedID("system", "streams"))

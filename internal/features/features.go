@@ -38,6 +38,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/recovery"
 	"github.com/klatch-chat/klatch/internal/features/references"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/features/search"
@@ -69,6 +70,7 @@ var All = append(basic,
 	email.Feature,
 	digest.Feature,
 	groups.Feature,
+	roomrestore.Feature,
 	formernames.Feature,
 	saved.Feature,
 	later.Feature,
@@ -126,7 +128,7 @@ func operationsOf(list []feature.Feature) (all []feature.Operation) {
 func Creator(of feature.Operation) (creator feature.Operation, found bool) {
 	collection, _, _ := strings.Cut(of.Path, "/{"+of.Object()+"}")
 	for _, op := range ByExample() {
-		if of.Object() != "" && op.Creates && op.Path == collection {
+		if of.Object() != "" && op.Creates && (op.Path == collection || op.Path == "/admin"+collection) {
 			return op, true
 		}
 	}

@@ -7,7 +7,7 @@
 //     deleting a user's messages removes those of which they are the [Author] (package references).
 //     Until then, and while an event is on its way from another node, a reference may point at nothing.
 //   - A restored room gets a copy of its own records, and of those that refer to it, with the new IDs
-//     (package roomcopy).
+//     (package roomcopy). If the original is deleted, records that name it in their values move to the copy ([Moves]).
 //   - A person's download has their Personal records (package takeout).
 //
 // Records of undeclared types, from a newer release or an embedding program, end only with their owner.
@@ -81,7 +81,7 @@ type Type struct {
 	// without the fields in Withheld.
 	Personal bool
 	Withheld []string
-	// NoCopy leaves the records out of a restored room.
+	// NoCopy leaves the records out of a restored room. Those that only name the room keep naming the original.
 	NoCopy bool
 }
 

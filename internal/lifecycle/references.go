@@ -54,3 +54,9 @@ func eachText(tree any, path string, fn func(string)) {
 		}
 	}
 }
+
+// Moves reports whether the records of a type outlast a room that their value names, and then refer to its copy.
+func Moves(t *Type) bool {
+	value := Type{Refs: t.Refs}
+	return !t.NoCopy && t.Owner&(Room|Message) == 0 && value.Refers(WeakRoom)
+}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -23,25 +24,38 @@ type Copy struct {
 	Now    func() time.Time
 }
 
+// Options adapt a copy to the node that receives it.
+type Options struct {
+	Without []engine.ID // members who do not join
+	// Copied receives the IDs of the copied messages, by their old ones, unless it is nil.
+	Copied map[engine.ID]engine.ID
+}
+
 var errDirect = errors.New("this is a conversation, not a room: only a whole backup brings it back")
 
 // roomCopier makes the events of a copy.
 type roomCopier struct {
 	Copy
-	s     *storage.Store
-	types lifecycle.Catalog
-	give  func(*engine.Event) error
-	room  engine.ID // the copy
-	seq   uint64
-	stamp engine.Stamp
-	ids   map[engine.ID]engine.ID           // of the copied messages, by their old ones
-	files map[engine.ID][]engine.StoredFile // by the old ID of a message, or of the room for its avatar
-	left  []engine.ID                       // users who left or were removed at some time
+	without []engine.ID // in order
+	s       *storage.Store
+	types   lifecycle.Catalog
+	give    func(*engine.Event) error
+	room    engine.ID // the copy
+	seq     uint64
+	stamp   engine.Stamp
+	ids     map[engine.ID]engine.ID           // of the copied messages, by their old ones
+	files   map[engine.ID][]engine.StoredFile // by the old ID of a message, or of the room for its avatar
+	left    []engine.ID                       // users who left or were removed at some time
 }
 
 // Events calls give for each event of the copy, in order. s is the store of a backup, and types
 // includes core.OwnRecords.
 func (c Copy) Events(ctx context.Context, s *storage.Store, types lifecycle.Catalog, give func(*engine.Event) error) error {
+	return c.EventsWith(ctx, s, types, Options{}, give)
+}
+
+// EventsWith is Events with options.
+func (c Copy) EventsWith(ctx context.Context, s *storage.Store, types lifecycle.Catalog, with Options, give func(*engine.Event) error) error {
 	r, err := s.Room(c.Room)
 	if err != nil {
 		return err
@@ -59,6 +73,9 @@ func (c Copy) Events(ctx context.Context, s *storage.Store, types lifecycle.Cata
 	}
 	first := engine.StampAt(made.Std())
 	o := &roomCopier{Copy: c, s: s, types: types, give: give, room: engine.MakeID(first, c.Origin), ids: map[engine.ID]engine.ID{}}
+	if o.without = slices.SortedFunc(slices.Values(with.Without), engine.ID.Compare); with.Copied != nil {
+		o.ids = with.Copied
+	}
 	if o.files, err = c.Files(s); err != nil {
 		return err
 	}
@@ -264,6 +281,9 @@ func (o *roomCopier) copyMembers(now engine.Stamp) error {
 			return err
 		}
 		for _, m := range members {
+			if core.HasID(o.without, m.ID) {
+				m.RoomRole = engine.RoleNone
+			}
 			if err := o.add(now, engine.KindMemberSet, m.ID, &engine.MemberSet{Role: m.RoomRole}); err != nil {
 				return err
 			}

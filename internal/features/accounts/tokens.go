@@ -102,7 +102,7 @@ var tokenScopes = core.RecordType[string]{Name: "token.scope", Owner: lifecycle.
 
 // Grants describes the sign-ins that a person has given to programs, by their IDs. Package oauth has the design.
 var Grants = core.RecordType[struct{}]{
-	Name: "oauth.grant", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other}, NoCopy: true,
+	Name: "oauth.grant", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other},
 	Refs:     lifecycle.Refs{"rooms": lifecycle.WeakRoom, "exchange.client": lifecycle.Other, "exchange.redirect": lifecycle.Other, "exchange.family": lifecycle.Other},
 	Personal: true, Withheld: []string{"exchange"},
 }

@@ -17,7 +17,7 @@ const RecordPurge = "server.purge"
 
 // PurgeJobs has those jobs. Package moderation runs them.
 var PurgeJobs = core.RecordType[struct{}]{
-	Name: RecordPurge, Owner: lifecycle.Server,
+	Name: RecordPurge, Owner: lifecycle.Server, NoCopy: true,
 	Refs: lifecycle.Refs{"user": lifecycle.WeakUser, "room": lifecycle.WeakRoom, "by": lifecycle.WeakUser},
 }
 

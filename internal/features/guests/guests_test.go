@@ -10,8 +10,11 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/features/references"
+	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -76,6 +79,19 @@ func TestGuestsJoinOnlyTheirRooms(t *testing.T) {
 	}
 	for _, input := range []string{`{"guest_rooms":[]}`, `{"guest_rooms":["nowhere"]}`, `{"guest_rooms":["tea"],"admin":true}`} {
 		x.Refused(root, "adminAddInvite", input, core.CodeInvalidField)
+	}
+}
+
+func TestInvitationFollowsRestoredRoom(t *testing.T) {
+	x := enginetest.NewTeam(t)
+	references.Declare(x.Engine, invites.Feature.Records)
+	made, restored := invitation(x, `{"guest_rooms":["tea"],"uses":2}`), x.AddRoom("restored", x.Ann)
+	x.Do(enginetest.As(x.Ann), "deleteRoom", "")
+	x.Must(roomrestore.Replace(t.Context(), x.Engine, roomrestore.Replacement{Original: x.Tea, Copy: restored}))
+	x.Tea = restored
+	for name, invite := range map[string]string{"gil": made.Invite, "gus": made.Code} {
+		u, _, _ := x.SignUp(accounts.Registering{Username: name, Password: "long enough", Invite: invite})
+		wantGuest(x, u.ID, 1)
 	}
 }
 

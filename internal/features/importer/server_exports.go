@@ -13,7 +13,7 @@ import (
 // manifests are the server's records of the people and rooms of each imported export. They tell an undo whom
 // other exports need.
 var manifests = core.RecordType[manifest]{
-	Name: "import.manifest", Owner: lifecycle.Server,
+	Name: "import.manifest", Owner: lifecycle.Server, NoCopy: true,
 	Refs: lifecycle.Refs{"export": lifecycle.Other, "people": lifecycle.WeakUser, "rooms": lifecycle.WeakRoom},
 }
 

@@ -38,7 +38,7 @@ func inviteCodeKey(code string) string {
 func OpenInvite(ctx context.Context, e *core.Engine, invite string) (core.Claims, error) {
 	code := inviteCode.FindStringSubmatch(invite)
 	if code == nil {
-		return e.AwaitToken(ctx, invite, core.UseInvite)
+		return openInviteToken(ctx, e, invite)
 	}
 	c, err := openInviteCode(e, code[1])
 	if !errors.Is(err, core.ErrNotFound) {
@@ -48,6 +48,19 @@ func OpenInvite(ctx context.Context, e *core.Engine, invite string) (core.Claims
 		return c, err
 	}
 	return openInviteCode(e, code[1])
+}
+
+// openInviteToken prefers the stored rooms to the signed ones, because a restored room has a new ID.
+func openInviteToken(ctx context.Context, e *core.Engine, token string) (core.Claims, error) {
+	c, err := e.AwaitToken(ctx, token, core.UseInvite)
+	if err != nil || !ForGuest(c) {
+		return c, err
+	}
+	rooms, _, err := guestRooms.Get(e.Store(), core.OfServer, c.ID.String())
+	if len(rooms) > 0 {
+		c.GuestRooms = rooms
+	}
+	return c, err
 }
 
 func openInviteCode(e *core.Engine, code string) (core.Claims, error) {

@@ -23,7 +23,7 @@ import (
 const quoteLifetime = 30 * 24 * time.Hour
 
 var keptReports = core.RecordType[keptReport]{
-	Name: "server.kept-report", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser, lifecycle.WeakMessage},
+	Name: "server.kept-report", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser, lifecycle.WeakMessage}, NoCopy: true,
 	Refs:     lifecycle.Refs{"room": lifecycle.WeakRoom, "message": lifecycle.WeakMessage, "by": lifecycle.WeakUser, "author": lifecycle.WeakUser},
 	Personal: true, Withheld: []string{"body", "author"},
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,6 +18,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/features/references"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -286,6 +289,20 @@ func TestGrantFollowsTheProvider(t *testing.T) {
 			t.Errorf("the logout of the session %q has the wrong effect", session)
 		}
 	}
+}
+
+func TestGrantFollowsRestoredRoom(t *testing.T) {
+	s := openSite(t)
+	references.Declare(s.Engine, lifecycle.List(grants))
+	ann := s.AddUser("ann")
+	original, other, restored := s.AddRoom("original", ann), s.AddRoom("other", ann), s.AddRoom("restored", ann)
+	tokens := s.redeem(s.code(ann, testRequest, original, other), "")
+	s.Must(references.Move(t.Context(), s.Engine, original, restored, nil))
+	who, err := Authenticate(t.Context(), s.Engine, tokens.Access)
+	if s.Must(err); !slices.Equal(core.ScopeOf(who).Rooms, []core.ID{other, restored}) {
+		t.Errorf("the grant covers %v", core.ScopeOf(who).Rooms)
+	}
+	s.redeem(tokens.renewal(), "")
 }
 
 func TestLimits(t *testing.T) {

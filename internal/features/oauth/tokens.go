@@ -168,6 +168,7 @@ func Authenticate(ctx context.Context, e *core.Engine, token string) (*core.Iden
 	if err != nil || g.Exchange.Family != c.Family {
 		return nil, core.FirstError(err, core.ErrUnauthorized)
 	}
+	slices.SortFunc(g.Rooms, core.ID.Compare) // a restored room has taken its original's place
 	c.Scope = &core.TokenScope{ReadOnly: !g.Write || c.Scope.Limited(), Rooms: g.Rooms, Delegated: true}
 	who := c.Identity()
 	if err := e.CheckIdentity(who); err != nil {

@@ -60,6 +60,7 @@ func TestDeclarations(t *testing.T) {
 			"it has no owner":      d.Owner == 0,
 			"it is declared twice": all.Find(d.Name) != &all[i].Type,
 			"shared code cannot read a secret value: use the key, and Feature.PersonalData": d.Secret && (d.Personal || value.Refers(acted...)),
+			"a secret value cannot move to a restored room: set NoCopy":                     d.Secret && lifecycle.Moves(&d.Type),
 			"it is personal, so a user owns it or begins its key":                           d.Personal && d.Owner != lifecycle.User && !first.Refers(lifecycle.User, lifecycle.WeakUser, lifecycle.Author),
 			"it refers to a message, but not to its room":                                   !ofRoom && d.Refers(lifecycle.Message, lifecycle.Marker) && !d.Refers(lifecycle.Room),
 			"a copy needs the room or a message in the key":                                 !ofRoom && !d.NoCopy && d.Refers(lifecycle.Room) && !key.Refers(lifecycle.Room, lifecycle.Message),

@@ -19,6 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/references"
+	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/features/takeout"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/internal/roomcopy"
@@ -54,6 +55,43 @@ func TestRestore(t *testing.T) {
 		}
 		return !r.Refers(lifecycle.WeakRoom) // otherwise it is the original's sample
 	})
+}
+
+func TestReferencesMoveToRestoredRoom(t *testing.T) {
+	s := fill(t)
+	copied := s.restore(s.declaredCopy)
+	second := s.restore(func(c roomcopy.Copy, give func(*core.Event) error) error {
+		c.Name, c.Origin = "second", 8
+		return s.declaredCopy(c, give)
+	})
+	replace := func(by, want subjects) {
+		t.Helper()
+		must(t, roomrestore.Replace(t.Context(), s.Engine, roomrestore.Replacement{Original: s.room, Copy: by.room, Messages: map[core.ID]core.ID{s.message: by.message}}))
+		var moved []string
+		for _, of := range []subjects{s.subjects, want} {
+			for _, r := range of.samples(t) {
+				moves := lifecycle.Moves(&r.Type)
+				if moves {
+					moved = append(moved, r.Name)
+				}
+				if named := r.owner.Room.IsZero() && r.Refers(lifecycle.WeakRoom); named && s.has(r) != (moves && of == want || !moves && of == s.subjects) {
+					t.Errorf("%s = %s: stored is %t", r.Name, r.value, s.has(r))
+				}
+			}
+		}
+		// A type of history, or of work on the original, needs NoCopy.
+		if slices.Sort(moved); !slices.Equal(slices.Compact(moved), []string{"oauth.grant", "server.guest-invite", "server.later-due", "user.later"}) {
+			t.Errorf("these types move: %v", moved)
+		}
+	}
+	replace(copied, s.subjects) // the original still exists
+	s.done(s.write(t.Context(), core.KindRoomDeleted, &core.RoomDeleted{}))
+	replace(copied, copied)
+	replace(second, copied)
+	s.done(s.Write(t.Context(), func(b *core.Batch) error {
+		return b.Append(&core.Event{Kind: core.KindRoomDeleted, Room: copied.room, Payload: &core.RoomDeleted{}})
+	}))
+	replace(second, second)
 }
 
 // Package backup has no features' declarations, and a newer release may have written types that this one lacks.

@@ -59,7 +59,7 @@ const (
 
 // records have the webhook's id as their key.
 var records = core.RecordType[record]{
-	Name: "webhook.incoming", Owner: lifecycle.Server, Limit: limit,
+	Name: "webhook.incoming", Owner: lifecycle.Server, Limit: limit, NoCopy: true,
 	Refs: lifecycle.Refs{"room": lifecycle.WeakRoom, "bot": lifecycle.WeakUser, "by": lifecycle.WeakUser},
 }
 

@@ -57,7 +57,7 @@ func failedEvents(webhook core.ID) core.RecordType[failedEvent] {
 }
 
 var allFailed = core.RecordType[failedEvent]{
-	Name: "consumer.webhook.failed.", Owner: lifecycle.Server,
+	Name: "consumer.webhook.failed.", Owner: lifecycle.Server, NoCopy: true,
 	Refs: lifecycle.Refs{"event": lifecycle.Other, "room": lifecycle.WeakRoom},
 }
 

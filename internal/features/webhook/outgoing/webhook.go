@@ -19,7 +19,7 @@ const (
 // the engine treat them like checkpoints, which sessions skip when they resume.
 var (
 	webhooks = core.RecordType[webhook]{
-		Name: "webhook.outgoing", Owner: lifecycle.Server, Limit: maxWebhooks, Secret: true,
+		Name: "webhook.outgoing", Owner: lifecycle.Server, Limit: maxWebhooks, Secret: true, NoCopy: true,
 		Refs: lifecycle.Refs{"id": lifecycle.Other, "rooms": lifecycle.WeakRoom, "skip": lifecycle.Other, "bot": lifecycle.WeakUser},
 	}
 	statuses = core.RecordType[OutgoingWebhookStatus]{
