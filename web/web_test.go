@@ -232,7 +232,7 @@ func history(t *testing.T, n *node, ada, bob *window) {
 	ada.Until("have loaded", `document.querySelector("[data-testid=log]").ariaBusy === "false"`)
 	ada.Eval(`(async () => {
 		const log = document.querySelector("[data-testid=log]");
-		log.scrollTop = 900;
+		log.scrollTop -= 300; // a start may have loaded only one page
 		await new Promise((done) => log.addEventListener("scroll", done, { once: true }));
 	})()`)
 	bob.Say("while you were reading")

@@ -145,7 +145,11 @@ func Value[T any](w *Window, script string) T {
 // Eval runs a script, and waits where it is a promise.
 func (w *Window) Eval(script string) {
 	w.T.Helper()
-	w.Run(chromedp.Evaluate[chromedp.Void](script, chromedp.EvalAwaitPromise))
+	ctx, cancel := context.WithTimeout(w.ctx, Patience)
+	defer cancel()
+	if err := chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](script, chromedp.EvalAwaitPromise)); err != nil {
+		w.T.Fatalf("%s: %v\nthe script: %.400s\nthe page: %s", w.Name, err, script, w.text())
+	}
 }
 
 // Until waits for a script to be true. One that throws is not true yet: it asks for
