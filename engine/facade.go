@@ -1672,8 +1672,7 @@ func (e *Engine) RevokeInviteOf(ctx context.Context, who *Identity, user ID) (re
 	return invites.RevokeInviteOf(ctx, (*core.Engine)(e), who, user)
 }
 
-// RevokeOthers ends all of the caller's recorded sign-ins on every node, except the current
-// one. To end one that could not be recorded, change the password.
+// RevokeOthers ends all of the caller's sign-ins on every node, recorded or not, except the current one.
 func (e *Engine) RevokeOthers(ctx context.Context, who *Identity) (Receipt, error) {
 	return accounts.RevokeOthers(ctx, (*core.Engine)(e), who)
 }

@@ -35,6 +35,20 @@ func (i *Identity) issuedBefore(version ID) bool {
 // SessionEnds holds the time up to which a user's tokens of another backend are revoked.
 var SessionEnds = RecordType[Time]{Name: "user.sessions-ended" + RecordMaximum, Owner: lifecycle.User}
 
+// SoleSession ends all tokens of a user that are older than Since, except one.
+type SoleSession struct {
+	Kept  ID `json:"kept,omitzero"`
+	Since ID `json:"since"`
+}
+
+// SoleSessions holds each user's latest "sign out everywhere else". It reaches the tokens that no list has.
+var SoleSessions = RecordType[SoleSession]{Name: "user.sole-session", Owner: lifecycle.User, Refs: lifecycle.Refs{"kept": lifecycle.Other, "since": lifecycle.Other}}
+
+// Ends reports whether a token is among the ended ones.
+func (s SoleSession) Ends(token ID) bool {
+	return !token.IsZero() && token != s.Kept && token.Compare(s.Since) < 0
+}
+
 // DerivedID derives an ID from a name. Two nodes that create something under one name at
 // the same time so create the same thing.
 func DerivedID(space, name string) ID {
@@ -118,10 +132,11 @@ func (e *Engine) CheckIdentity(who *Identity) error {
 	if err != nil {
 		return HideTokenError(err)
 	}
-	if revoked || who.issuedBefore(changed) {
+	sole, _, err := SoleSessions.GetOf(e.store, who.User, "")
+	if revoked || who.issuedBefore(changed) || sole.Ends(who.Token) {
 		return ErrUnauthorized
 	}
-	return nil
+	return err
 }
 
 // HideTokenError hides from clients why a token is invalid. It returns disk errors unchanged.

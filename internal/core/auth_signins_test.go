@@ -277,6 +277,29 @@ func TestSignInWithoutWrites(t *testing.T) {
 	}
 }
 
+func TestRevokeOthersEndsUnlistedTokens(t *testing.T) {
+	t.Parallel()
+	s := &shutStore{}
+	n := openNode(t, func(c *engine.Config) {
+		s.Store = c.Store.(*storage.Store)
+		c.Store = s
+	})
+	n.AddUser("ann")
+	s.shut.Store(true)
+	stolen, own := n.signIn("ann", "stolen"), n.signIn("ann", "own")
+	s.shut.Store(false)
+	socket := n.connect(stolen, "")
+	if _, err := n.RevokeOthers(bg, own); err != nil {
+		t.Fatal(err)
+	}
+	socket.awaitClose(engine.CloseReplaced)
+	if _, err := n.Sessions(bg, stolen); !errors.Is(err, engine.ErrUnauthorized) {
+		t.Errorf("the unlisted token gets %v", err)
+	}
+	n.lists(own, "*")
+	n.lists(n.signIn("ann", "later"), "later*")
+}
+
 // A sign-in waits for no other node, and none is refused for want of one.
 func TestSignInWithoutPeers(t *testing.T) {
 	t.Parallel()

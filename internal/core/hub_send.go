@@ -59,6 +59,7 @@ type entry struct {
 // revocation ends sessions of a user: of one token, of all issued before a version, or all.
 type revocation struct {
 	user, token, before ID
+	sole                SoleSession
 	issued              Time   // see SessionEnds
 	all                 string // why; "": not all
 }
@@ -250,7 +251,7 @@ func (h *hub) revokeLocked(r *revocation) {
 		} else if r.all != "" {
 			s.conn.Close(CloseReplaced, r.all)
 		} else if (!r.token.IsZero() && s.identity.Token == r.token) || (!r.before.IsZero() && s.identity.issuedBefore(r.before)) ||
-			(s.identity.issued != 0 && s.identity.issued <= r.issued) {
+			(s.identity.issued != 0 && s.identity.issued <= r.issued) || r.sole.Ends(s.identity.Token) {
 			s.conn.Close(CloseReplaced, "the token was revoked")
 		}
 	}

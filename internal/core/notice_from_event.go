@@ -87,6 +87,9 @@ func (e *Engine) entry(c committed) *entry {
 		if en.deliveries, err = e.past(c.Event); err == nil && p.Type == SessionEnds.Name {
 			en.revoke = &revocation{user: c.User}
 			en.revoke.issued, _, err = SessionEnds.GetOf(e.store, c.User, "")
+		} else if err == nil && p.Type == SoleSessions.Name {
+			en.revoke = &revocation{user: c.User}
+			en.revoke.sole, _, err = SoleSessions.GetOf(e.store, c.User, "")
 		}
 	case *TokenRevoked:
 		en.revoke = &revocation{user: c.User, token: p.Token}

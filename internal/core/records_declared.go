@@ -13,7 +13,7 @@ func (t RecordType[T]) Declaration() lifecycle.Declaration {
 
 // OwnRecords lists the types that the core itself writes or enforces.
 var OwnRecords = lifecycle.List(
-	AccountSubjects, SessionEnds, nameSources, namings, guestFlags, Suspensions, IdentityLinks,
+	AccountSubjects, SessionEnds, SoleSessions, nameSources, namings, guestFlags, Suspensions, IdentityLinks,
 	RoomKeys, RoomSuccessors, DerivedNames, adminNames, tenures, roomData,
 	RoomRules, RoomBans, slowPosts, slowEdits, Settings, EmojiVersions,
 	messageData, openStreams, StreamStops, takeovers, threadFollows, threadMarkers, RoomMarks,

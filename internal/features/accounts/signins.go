@@ -194,14 +194,20 @@ func RevokeSession(ctx context.Context, e *core.Engine, who *core.Identity, id c
 	})
 }
 
-// RevokeOthers ends all of the caller's recorded sign-ins on every node, except the current
-// one. To end one that could not be recorded, change the password.
+// RevokeOthers ends all of the caller's sign-ins on every node, recorded or not, except the current one.
 func RevokeOthers(ctx context.Context, e *core.Engine, who *core.Identity) (core.Receipt, error) {
 	return e.Write(ctx, func(b *core.Batch) error {
 		list, err := SignIns(e, b.Tx, who.User)
 		if err != nil {
 			return err
 		}
-		return RevokeAll(b, who.User, slices.DeleteFunc(list, func(s core.SignIn) bool { return s.ID == who.Token }))
+		others := slices.DeleteFunc(list, func(s core.SignIn) bool { return s.ID == who.Token })
+		if err := RevokeAll(b, who.User, others); err != nil {
+			return err
+		}
+		if _, ok := b.Tx.(core.RecordReader); !ok {
+			return nil // an embedder's store may have no records
+		}
+		return core.SoleSessions.SetIn(b, core.OfUser(who.User), "", core.SoleSession{Kept: who.Token, Since: b.Id(b.Stamp())})
 	})
 }
