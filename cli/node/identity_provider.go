@@ -93,7 +93,7 @@ func (p *identityProvider) ask(ctx context.Context, request func(context.Context
 	u, err := request(claimcheck.With(ctx, claims))
 	user := engine.ProvidedUser{
 		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name, VerifiedEmail: u.VerifiedEmail,
-		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly,
+		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly, UncheckedEmail: u.UncheckedEmail,
 	}
 	if u.Admin {
 		user.Role = engine.ProvidedAdmin

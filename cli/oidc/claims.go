@@ -72,6 +72,7 @@ func (c claims) find(path string) any {
 // only into the response of the userinfo endpoint.
 func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2.TokenSource, proof *oidc.IDToken, token claims) (User, error) {
 	var info claims
+	var unchecked string
 	if party := token["azp"]; party != nil && party != p.cfg.ClientID { // OpenID Connect Core 1.0, section 3.1.3.7
 		return User{}, fmt.Errorf("the ID token was issued to another client: its azp is %q", token.text("azp"))
 	}
@@ -85,6 +86,9 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 			return User{}, fmt.Errorf("the ID token has no claim %s, and the userinfo endpoint failed: %w", undecided, err)
 		case err != nil: // the person is known, and lacks only a name, an address or groups
 			absent = claimcheck.Unknown
+			if unvouched {
+				unchecked = token.text("email")
+			}
 			p.cfg.Logger.Warn("the provider's userinfo request failed", "issuer", p.cfg.Issuer, "err", err)
 		}
 	}
@@ -103,8 +107,9 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 		Refusal:  p.cfg.Rules.refusal(token, info),
 		Admin:    anyMatches(p.cfg.Rules.Admins, token, info),
 
-		RoleUnknown:   unknown != "",
-		VerifiedEmail: cmp.Or(token.verifiedEmail(), info.verifiedEmail()),
+		RoleUnknown:    unknown != "",
+		VerifiedEmail:  cmp.Or(token.verifiedEmail(), info.verifiedEmail()),
+		UncheckedEmail: unchecked,
 	}, nil
 }
 

@@ -128,6 +128,9 @@ type User struct {
 	RoleUnknown   bool   // the provider withholds a claim of Rules.Admins, so Admin may be wrongly false
 	VerifiedEmail string // an address that the provider vouches for, if any
 	RefreshToken  string // for Refresh; only with Config.Offline
+
+	// UncheckedEmail is the ID token's address if only the userinfo endpoint could vouch for it, and that failed.
+	UncheckedEmail string
 }
 
 // Finish checks the query with which the browser has come back, and returns who they are. Errors say

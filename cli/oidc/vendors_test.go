@@ -74,3 +74,12 @@ func TestAddressVerifiedInUserInfo(t *testing.T) {
 		t.Errorf("%+v, %v", u, err)
 	}
 }
+
+func TestAddressIsUncheckedIfUserInfoFails(t *testing.T) {
+	f, p := newFaultyProvider(t, Rules{}, "")
+	code := sign(f.key, f.token(t, claims{"nonce": "n", "preferred_username": "ada", "email": "ada@example.org"}))
+	u, err := p.Finish(t.Context(), "", "state.n.verifier", url.Values{"state": {"state"}, "code": {code}})
+	if err != nil || u.VerifiedEmail != "" || u.UncheckedEmail != "ada@example.org" {
+		t.Errorf("%+v, %v", u, err)
+	}
+}

@@ -1,6 +1,8 @@
 package providers
 
 import (
+	"cmp"
+
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -16,7 +18,7 @@ import (
 //
 // A mistake of the provider must not open an administrator's account. Its owner gets ErrLinkFirst, and no second account.
 func (s *providedSignIn) accountByAddress(b *core.Batch) (none core.ID, _ error) {
-	address, malformed := email.Parse(s.VerifiedEmail)
+	address, malformed := email.Parse(cmp.Or(s.VerifiedEmail, s.UncheckedEmail))
 	if malformed != nil || s.Refusal != "" && s.invite.ID.IsZero() {
 		return none, nil
 	}
@@ -32,6 +34,9 @@ func (s *providedSignIn) accountByAddress(b *core.Batch) (none core.ID, _ error)
 	claimed := phc != "" || account.LastSignIn != 0
 	if err := core.FirstError(err1, err2, err3, err4, core.IgnoreNotFound(err5)); err != nil || linked || ofBackend || claimed && a.Verified == 0 {
 		return none, err
+	}
+	if s.VerifiedEmail == "" {
+		return none, &core.Error{Code: core.CodeUnavailable, Message: "an account has this address, and the provider failed to say whether it is verified: sign in again"}
 	}
 	if u.Admin() {
 		return none, ErrLinkFirst

@@ -48,3 +48,14 @@ func TestAdministratorGetsNoSecondAccount(t *testing.T) {
 		t.Errorf("the sign-on returns %v", err)
 	}
 }
+
+func TestUncheckedAddressMakesNoSecondAccount(t *testing.T) {
+	x := enginetest.NewTeam(t)
+	x.AddUnclaimed("invited")
+	for name, want := range map[string]error{"invited": core.ErrUnavailable, "stranger": nil} {
+		_, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{Issuer: issuer, Subject: name, Username: name, UncheckedEmail: name + "@example.org"}, "")
+		if !errors.Is(err, want) {
+			t.Errorf("%s: the sign-on returns %v, want %v", name, err, want)
+		}
+	}
+}
