@@ -69,6 +69,11 @@ func newWorld(seed uint64, origins, events, pad int) *world {
 		w.now[i]++
 		w.add(w.appData(w.origins[i], engine.Stamp(w.now[i])))
 	}
+	for range events / 25 {
+		i := w.apps.IntN(origins)
+		w.now[i]++
+		w.add(w.standing(w.origins[i], engine.Stamp(w.now[i])))
+	}
 	return w
 }
 

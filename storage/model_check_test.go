@@ -108,7 +108,8 @@ func (c *check) users(r engine.Reader, s engine.Secrets) {
 		phc, changed, err := s.Credentials(id)
 		c.same("credentials", []any{phc, changed}, []any{want.phc, want.changed}, err)
 		st, err := s.Standing(id)
-		c.same("standing", st, engine.Standing{Disabled: want.disabled, Deleted: !want.ended.IsZero()}, err)
+		suspended := !want.disabled && want.ended.IsZero() && c.o.suspended(id)
+		c.same("standing", st, engine.Standing{Disabled: want.disabled || suspended, Suspended: suspended, Deleted: !want.ended.IsZero()}, err)
 	}
 	active, err := s.Admins()
 	c.same("admins", active, admins, err)

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // One type is a prefix of another, so that a key without the separator would confuse them. The last
@@ -77,6 +79,33 @@ func (o *oracle) appData(room, message engine.ID) (data string, set bool) {
 	return data, true
 }
 
+// standing suspends, reinstates, links or unlinks one of the first two accounts.
+func (w *world) standing(o engine.Origin, at engine.Stamp) *engine.Event {
+	p := &engine.RecordSet{Type: core.Suspensions.Name, Value: "true"}
+	switch w.apps.IntN(8) {
+	case 0:
+		p.Value = ""
+	case 1:
+		p.Type, p.Value = core.IdentityLinks.Name, `{"issuer":""}`
+	case 2, 3, 4:
+		p.Type, p.Value = core.IdentityLinks.Name, worldLink
+	}
+	return &engine.Event{Origin: o, Seq: uint64(len(w.logs[o]) + 1), Stamp: at, Kind: engine.KindRecordSet, User: w.users[w.apps.IntN(2)], Payload: p}
+}
+
+const worldLink = `{"issuer":"https://id.example"}`
+
+// suspended reports whether an account is both linked and flagged.
+func (o *oracle) suspended(user engine.ID) bool {
+	values := map[string]string{}
+	for _, e := range o.events {
+		if p, ok := e.Payload.(*engine.RecordSet); ok && e.User == user {
+			values[p.Type] = p.Value
+		}
+	}
+	return values[core.Suspensions.Name] != "" && values[core.IdentityLinks.Name] == worldLink
+}
+
 // recordName identifies a record.
 type recordName struct {
 	owner, message engine.ID
@@ -129,7 +158,7 @@ func (c *check) records(r engine.RecordReader) {
 			return cmp.Or(cmp.Compare(a.Type, b.Type), a.Message.Compare(b.Message), cmp.Compare(a.Key, b.Key))
 		})
 		var got []engine.RecordSet
-		for _, typ := range slices.Sorted(slices.Values(append(worldRecordTypes, engine.RecordMessageData, engine.RecordRoomData))) {
+		for _, typ := range slices.Sorted(slices.Values(append(worldRecordTypes, engine.RecordMessageData, engine.RecordRoomData, core.Suspensions.Name, core.IdentityLinks.Name))) {
 			list, err := r.Records(owner, typ)
 			c.same("error of records", err, error(nil), nil)
 			got = append(got, list...)
@@ -150,7 +179,7 @@ func TestExportOfRecords(t *testing.T) {
 		o, shown := newOracle(x.w.all), x.export(ExportOptions{Secrets: true})
 		last := o.records()
 		for _, e := range x.w.all {
-			if p, ok := e.Payload.(*engine.RecordSet); ok && p.Value != "" && p.Value != "null" {
+			if p, ok := e.Payload.(*engine.RecordSet); ok && p.Value != "" && unicode.IsDigit(rune(p.Value[0])) { // only numbers are unique
 				present := last[nameOfRecord(e)]
 				x.holds(string(shown), p.Value, present != nil && present.ID() == e.ID())
 			}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -131,4 +132,47 @@ func TestSuspendedIsLikeDisabled(t *testing.T) {
 	works("an active account", active, 200, 1)
 	mustKlatch(t, "admin", "user", "revoke", "--data", imported, "--all", active.id)
 	works("after revoke --all", active, 401, 0)
+}
+
+func TestSuspensionSurvivesKillsAndReplacement(t *testing.T) {
+	testenv.Long(t, "a provider and three processes")
+	t.Parallel()
+	provider := startCertified(t, installCertified(t), chatURL, "127.0.0.1:1", false)
+	var args []string
+	for name, value := range provider.flags(values{"registration": "invite", "oidc-refresh-every": "1s"}) {
+		args = append(args, "--"+name+"="+value)
+	}
+	nodes := newGroup(t, buildKlatch(t), 3, args...).nodes
+	at := func(i int) *testNode { return &testNode{public: address(nodes[i].url())} }
+	status := func(i int, token string) int { return callAPI(t, at(i), token, "GET", "/me", nil, nil) }
+	register(t, at(0), "root", nodes[0].setupInvite())
+	token := admitted(t, at(0), "sue").token()
+	await(t, "the account on the third node", func() bool { return status(2, token) == 200 })
+
+	nodes[2].kill()
+	provider.set("sue", jsonObject{"removed": true})
+	await(t, "the suspension", func() bool { return status(0, token) == 401 && status(1, token) == 401 })
+	restart := func(i int, what string) {
+		t.Helper()
+		nodes[i].start()
+		list, _, err := nodes[i].klatch("admin", "user", "list", "--kind", "suspended")
+		if got := status(i, token); got != 401 || !strings.Contains(list, "sue") {
+			t.Fatalf("%s returns %d, and lists as suspended: %s %v", what, got, list, err)
+		}
+	}
+	restart(2, "a node that was down")
+	nodes[0].kill()
+	restart(0, "a killed node")
+	nodes[1].kill()
+	mustSucceed(t, os.RemoveAll(nodes[1].data))
+	restart(1, "a replacement")
+
+	provider.set("sue", jsonObject{})
+	fresh := admitted(t, at(1), "sue").token()
+	for i := range nodes {
+		await(t, "the reinstatement", func() bool { return status(i, fresh) == 200 })
+		if got := status(i, token); got != 401 {
+			t.Errorf("node %d returns %d for the old token", i, got)
+		}
+	}
 }
