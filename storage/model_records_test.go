@@ -126,7 +126,7 @@ func (o *oracle) records() map[recordName]*engine.Event {
 			continue
 		}
 		gone := e.Room.IsZero() && !o.user(e.User).ended.IsZero() || !e.Room.IsZero() && o.released(e.Room, p.Message)
-		if !gone || p.Type == engine.RecordRoomSuccessor {
+		if !gone || p.Type == engine.RecordRoomSuccessor || p.Type == core.IdentityLinks.Name {
 			last[nameOfRecord(e)] = e
 		}
 	}

@@ -73,6 +73,9 @@ func (o *oracle) invitations() []engine.Invitation {
 func (o *oracle) account(id engine.ID, shown engine.User) engine.Account {
 	u := o.user(id)
 	a := engine.Account{User: shown, Disabled: u.disabled, Deleted: !u.ended.IsZero(), Password: u.phc != "", CreatedAt: u.made1st.Time()}
+	if !a.Disabled && !a.Deleted && o.suspended(id) {
+		a.Disabled, a.Suspended = true, true
+	}
 	for _, e := range o.events {
 		if e.User == id && e.Kind == engine.KindTokenIssued {
 			a.LastSignIn = max(a.LastSignIn, e.Stamp.Time())
