@@ -3225,6 +3225,9 @@ type ProvidedRole = providers.ProvidedRole
 //		// VerifiedEmail is an address that the provider has verified. The first sign-in links the account that
 //		// has it, unless that has had an identity, is an administrator's, or has a password and has not verified it.
 //		VerifiedEmail string
+//		// UncheckedEmail is an address that the provider could not be asked about. The first sign-in fails if that
+//		// would link an account, so that the person gets no second one.
+//		UncheckedEmail string
 //
 //		Session string       // the provider's name for its own session, for LogoutProvided; may be empty
 //		Role    ProvidedRole // what the provider's groups say

@@ -64,7 +64,7 @@ func (t *Tx) settleUsers(c *threadChange, h *threadHead) error {
 		takesPart := involved != nil || direct
 		if !h.last.IsZero() && (takesPart || joined <= h.last.Time()) {
 			if t.note(t.loadParticipant(c, &p, direct, involved)); replies == nil && p.marker.Compare(h.last) < 0 {
-				t.note(t.liveReplies(c, func(r engine.Reply) bool { replies = append(replies, r); return len(replies) < core.UnreadReplySteps }))
+				t.note(t.liveReplies(c, c.users, func(r engine.Reply) bool { replies = append(replies, r); return len(replies) < core.UnreadReplySteps }))
 			}
 			p.countInCrowd(replies, joined, takesPart)
 		}

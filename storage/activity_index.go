@@ -145,7 +145,7 @@ func (t *Tx) lastReply(c *threadChange, before engine.ID) (last engine.ID, err e
 	if !c.rewritten {
 		return c.replies[len(c.replies)-1], nil
 	}
-	err = t.liveReplies(c, func(r engine.Reply) bool { last = r.ID; return false })
+	err = t.liveReplies(c, nil, func(r engine.Reply) bool { last = r.ID; return false })
 	return last, err
 }
 
@@ -155,7 +155,7 @@ func (t *Tx) changedReply(c *threadChange, id engine.ID) (r engine.Reply, live b
 }
 
 // liveReplies is Store.LiveReplies with the changes of the batch.
-func (t *Tx) liveReplies(c *threadChange, yield func(engine.Reply) bool) error {
+func (t *Tx) liveReplies(c *threadChange, users []engine.ID, yield func(engine.Reply) bool) error {
 	i, more := len(c.replies)-1, true
 	downTo := func(id engine.ID) (changed bool) {
 		for ; more && i >= 0 && c.replies[i].Compare(id) >= 0; i-- {
@@ -164,7 +164,7 @@ func (t *Tx) liveReplies(c *threadChange, yield func(engine.Reply) bool) error {
 		}
 		return changed
 	}
-	err := t.s.LiveReplies(c.room, c.root, func(r engine.Reply) bool {
+	err := t.s.LiveRepliesFor(users, c.room, c.root, func(r engine.Reply) bool {
 		if !downTo(r.ID) && more {
 			more = yield(r)
 		}
@@ -263,17 +263,18 @@ func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
 		}
 	}
 	var stale []*participant
+	var users []engine.ID
 	for i := range h.participants {
 		if p := &h.participants[i]; p.stale || c.rewritten {
 			if p.backlog, p.stale = (backlog{}), false; p.marker.Compare(h.last) < 0 {
-				stale = append(stale, p)
+				stale, users = append(stale, p), append(users, p.user)
 			}
 		}
 	}
 	if len(stale) == 0 {
 		return nil
 	}
-	return t.liveReplies(c, func(r engine.Reply) bool {
+	return t.liveReplies(c, sortedIDs(users), func(r engine.Reply) bool {
 		stale = slices.DeleteFunc(stale, func(p *participant) bool { return !p.add(r) || p.replies == core.UnreadReplySteps })
 		return len(stale) > 0
 	})

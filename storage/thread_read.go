@@ -1,8 +1,10 @@
 package storage
 
 import (
+	"bytes"
 	"errors"
 	"slices"
+	"sort"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -92,13 +94,39 @@ func (s *Store) LiveReplies(room, root engine.ID, yield func(engine.Reply) bool)
 	if err != nil {
 		return err
 	}
-	return eachReply(it, yield)
+	return eachReply(it, parseReply, yield)
+}
+
+// LiveRepliesFor is LiveReplies, but the mentions may have only @room and some users, who are sorted. A reply
+// may mention thousands, each of whom reads it.
+func (s *Store) LiveRepliesFor(users []engine.ID, room, root engine.ID, yield func(engine.Reply) bool) error {
+	it, err := s.iter(threadPrefix(threadReply, room, root))
+	if err != nil {
+		return err
+	}
+	return eachReply(it, func(id engine.ID, v []byte) (engine.Reply, bool) {
+		count := len(v)/idSize - 1
+		if count <= len(users) {
+			return parseReply(id, v)
+		}
+		r, valid := parseReplyHead(id, v)
+		if !valid {
+			return r, false
+		}
+		mentions := v[1+idSize:]
+		for _, want := range append([]engine.ID{{}}, users...) {
+			if _, found := sort.Find(count, func(i int) int { return bytes.Compare(want[:], mentions[i*idSize:][:idSize]) }); found {
+				r.Mentions = append(r.Mentions, want)
+			}
+		}
+		return r, true
+	}, yield)
 }
 
 // eachReply yields the replies of an iterator over one thread, newest first, and closes it.
-func eachReply(it *iterator, yield func(engine.Reply) bool) error {
+func eachReply(it *iterator, parse func(engine.ID, []byte) (engine.Reply, bool), yield func(engine.Reply) bool) error {
 	for ok := it.Last(); ok; ok = it.Prev() {
-		r, valid := parseReply(lastID(it.Key()), it.Value())
+		r, valid := parse(lastID(it.Key()), it.Value())
 		if !valid {
 			return done(it, errRecord)
 		}
@@ -109,11 +137,18 @@ func eachReply(it *iterator, yield func(engine.Reply) bool) error {
 	return done(it, nil)
 }
 
-func parseReply(id engine.ID, v []byte) (r engine.Reply, valid bool) {
+// parseReplyHead is parseReply without the mentions, which follow in order of ID.
+func parseReplyHead(id engine.ID, v []byte) (r engine.Reply, valid bool) {
 	if len(v) <= idSize || len(v)%idSize != 1 {
 		return r, false
 	}
-	r = engine.Reply{ID: id, ThreadOnly: v[0] == 1, User: engine.ID(v[1:])}
+	return engine.Reply{ID: id, ThreadOnly: v[0] == 1, User: engine.ID(v[1:])}, true
+}
+
+func parseReply(id engine.ID, v []byte) (r engine.Reply, valid bool) {
+	if r, valid = parseReplyHead(id, v); !valid {
+		return r, false
+	}
 	r.Mentions = slices.Grow(r.Mentions, len(v)/idSize-1)
 	for id := range slices.Chunk(v[1+idSize:], idSize) {
 		r.Mentions = append(r.Mentions, engine.ID(id))
@@ -159,7 +194,7 @@ func summarise(at instant, m *engine.Message, count []byte) error {
 		return err
 	}
 	read := 0
-	return eachReply(it, func(r engine.Reply) bool {
+	return eachReply(it, parseReplyHead, func(r engine.Reply) bool {
 		if m.Thread == nil {
 			m.Thread = &engine.Thread{Replies: n, Last: engine.Last{ID: r.ID, At: r.ID.Time()}}
 		}

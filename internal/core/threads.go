@@ -212,6 +212,16 @@ type ThreadScan struct {
 	OnlyHere Counts // of the unread replies with ThreadOnly
 }
 
+// Replies yields a thread's live replies, newest first. Their mentions may lack other users.
+func (r *ThreadReader) Replies(root ID, yield func(Reply) bool) error {
+	if s, ok := r.Engine.store.(interface {
+		LiveRepliesFor(users []ID, room, root ID, yield func(Reply) bool) error
+	}); ok {
+		return s.LiveRepliesFor([]ID{r.User}, r.Room.ID, root, yield)
+	}
+	return r.Engine.store.LiveReplies(r.Room.ID, root, yield)
+}
+
 // follows reports whether the user follows a thread.
 func (r *ThreadReader) follows(root ID) (bool, error) {
 	if said, found, err := threadRecord(r, threadFollows, root); err != nil || found || r.Room.Direct {
@@ -231,7 +241,7 @@ func (r *ThreadReader) isInvolved(root ID) (bool, error) {
 		return involved, err
 	}
 	steps := 0
-	err = r.Engine.store.LiveReplies(r.Room.ID, root, func(reply Reply) bool {
+	err = r.Replies(root, func(reply Reply) bool {
 		steps++
 		involved = steps > UnreadReplySteps || reply.User == r.User || slices.Contains(reply.Mentions, r.User) && !r.blocked.Has(reply.User)
 		return !involved
@@ -243,7 +253,7 @@ func (r *ThreadReader) isInvolved(root ID) (bool, error) {
 // Scan would find nothing unread, at a higher cost.
 func (r *ThreadReader) IsRead(root ID) (last ID, read bool, err error) {
 	marker, _, err := threadRecord(r, threadMarkers, root)
-	err = FirstError(err, r.Engine.store.LiveReplies(r.Room.ID, root, func(reply Reply) bool {
+	err = FirstError(err, r.Replies(root, func(reply Reply) bool {
 		last, read = reply.ID, !r.blocked.Has(reply.User) && (reply.User == r.User || reply.ID.Compare(marker) <= 0)
 		return false
 	}))
@@ -260,7 +270,7 @@ func (r *ThreadReader) Scan(root ID) (s ThreadScan, err error) {
 	}
 	s.Seen = s.LastRead
 	steps, skipped, oldest := 0, false, ID{}
-	err = r.Engine.store.LiveReplies(r.Room.ID, root, func(reply Reply) bool {
+	err = r.Replies(root, func(reply Reply) bool {
 		if steps, oldest = steps+1, reply.ID; r.blocked.Has(reply.User) {
 			skipped = true
 		} else {

@@ -145,6 +145,33 @@ func mentionCrowd(t *testing.T, size int) {
 	}
 }
 
+func TestMentionOfCrowdInThread(t *testing.T) {
+	x := newTeam(t)
+	staff := x.fill("staff", 300)
+	x.grant("staff", `"add":[]`)
+	root := x.AddPost(x.Bob, x.Tea, "a question").ID
+	for _, body := range []string{"@staff", "@staff and @room"} {
+		_, _, err := x.Post(t.Context(), x.Ann, core.NewMessage{Room: x.Tea, Body: body, ReplyTo: root, ThreadOnly: true})
+		x.Must(err)
+	}
+	counts := func(user core.ID, want int) {
+		t.Helper()
+		if s, err := x.ThreadState(&core.Identity{User: user}, x.Tea, root); err != nil || s.Unread != 2 || s.Mentions != want {
+			t.Fatalf("%s has %+v, want %d mentions: %v", user, s, want, err)
+		}
+	}
+	for _, user := range staff {
+		counts(user, 2)
+	}
+	counts(x.Bob.User, 1)
+	x.Must(x.Storage.LiveRepliesFor(staff[:1], x.Tea, root, func(r core.Reply) bool {
+		if len(r.Mentions) > 2 {
+			t.Errorf("one reader gets %d mentions", len(r.Mentions))
+		}
+		return true
+	}))
+}
+
 func TestManyGroups(t *testing.T) {
 	x := newTeam(t)
 	people := x.fill("staff", 30)

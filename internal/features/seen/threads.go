@@ -69,7 +69,7 @@ func (s Set) Scan(r *core.ThreadReader, root core.ID) (core.ThreadScan, error) {
 	}
 	var all, onlyHere core.Counts
 	steps := 0
-	err = r.Engine.Store().LiveReplies(r.Room.ID, root, func(reply core.Reply) bool {
+	err = r.Replies(root, func(reply core.Reply) bool {
 		m := core.Message{ID: reply.ID, ReplyTo: root, ThreadOnly: reply.ThreadOnly, Mentions: reply.Mentions, Everyone: slices.Contains(reply.Mentions, core.ID{})}
 		one := core.Counts{Unread: 1}
 		if r.IsMentioned(&m) {
