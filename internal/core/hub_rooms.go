@@ -12,6 +12,7 @@ type room struct {
 	watching int        // how many those are
 	mark     uint64     // see hub.mark
 	online   *delivery  // the last count of a large room
+	count    *roomCount // nil until it has had a listener
 	entered  uint64     // how many sessions have entered
 	named    map[ID]namedAuthor
 

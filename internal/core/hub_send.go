@@ -136,10 +136,14 @@ func (h *hub) restartLocked(pos Position) {
 	h.ring, h.ringSize, h.base = nil, 0, pos
 	h.index = ringIndex{next: h.index.next}
 	clear(h.folds.tables)
+	for _, r := range h.rooms {
+		r.count, r.online = nil, nil
+	}
 	h.advanceLocked(pos)
 }
 
 func (h *hub) publishLocked(en *entry) {
+	h.rooms[en.room].noteMoves(en)
 	for _, u := range en.joined {
 		for _, s := range h.users[u] {
 			h.joinLocked(s, en.room)

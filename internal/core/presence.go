@@ -47,7 +47,7 @@ func newPresence(e *Engine) *presence {
 		announced: map[ID]Status{}, crowds: map[ID]struct{}{},
 		stop: make(chan struct{}), stopped: make(chan struct{}),
 	}
-	p.onlineCounter = onlineCounter{presence: p, queued: map[ID]struct{}{}, slow: map[ID]*PresenceNotice{}}
+	p.onlineCounter = onlineCounter{presence: p, counts: map[ID]*roomCount{}, due: map[ID]struct{}{}, slow: map[ID]*PresenceNotice{}}
 	go p.run()
 	return p
 }
@@ -162,9 +162,13 @@ func (p *presence) news(user ID, status Status) bool {
 func (p *presence) announce(user ID, status Status) {
 	if status == Offline {
 		delete(p.announced, user)
-	} else {
-		p.announced[user] = status
+		p.onlineCounter.depart(user)
+		return
 	}
+	if p.announced[user] == "" {
+		p.onlineCounter.arrive(user)
+	}
+	p.announced[user] = status
 }
 
 // roomsOf returns the rooms in which to report a user who has no session here: those of the
@@ -191,7 +195,7 @@ func (e *Engine) roomsHere(user ID) (rooms []ID, err error) {
 	}
 }
 
-// recount counts the online users of the large rooms among some rooms again.
+// recount sends the counts of the large rooms among some rooms again.
 func (p *presence) recount(rooms []ID) {
 	for _, id := range rooms {
 		if p.engine.large(id) {
@@ -367,21 +371,6 @@ func (h *hub) onceLocked(d *delivery, sessions ...*Session) {
 			h.sendLocked(s, d)
 		}
 	}
-}
-
-// usersIn returns the users of a room who have sessions on this node.
-func (h *hub) usersIn(id ID) map[ID]struct{} {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	r := h.rooms[id]
-	if r == nil {
-		return nil
-	}
-	users := make(map[ID]struct{}, len(r.sessions))
-	for _, s := range r.sessions {
-		users[s.identity.User] = struct{}{}
-	}
-	return users
 }
 
 // occupied returns those rooms that have sessions on this node.

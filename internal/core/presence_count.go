@@ -1,97 +1,172 @@
 package core
 
-import "time"
-
-// These bound one run; the next run continues.
-const (
-	countTime = 20 * time.Millisecond
-	countStep = 64 // users that are checked between two looks at the clock
+import (
+	"maps"
+	"slices"
+	"time"
 )
+
+// countTime bounds the store reads of one run; the next run continues.
+const countTime = 100 * time.Millisecond
 
 // Among thousands of members somebody connects every second, so their count would be a write each second to
 // everybody who has the room open. On a node with delayCrowd sessions, those with Watch.SlowCounts
 // receive it only once in so many runs.
 const slowCountRuns = 10
 
-// onlineCounter counts the online users of large rooms: users with a session on this node, and
-// users of peers who are members. It must look up the latter one by one, so a count may
-// take several runs. Only the goroutine of presence uses it.
+// onlineCounter keeps the set of each large room's online members, from its first listener until its last
+// session on this node ends. It fills the set once, from the room's members or from everybody online, whichever
+// are fewer. After that it follows those who come, go, join and leave. Only the goroutine of presence uses it.
+//
+// Rejected: a number without the set. A join during the first count would be counted twice, or not at all.
 type onlineCounter struct {
 	presence *presence
 
-	queue  []ID // rooms to count again, oldest first
-	queued map[ID]struct{}
+	counts map[ID]*roomCount
+	due    map[ID]struct{} // rooms whose count is to be sent, even if it is the same
 
 	slow map[ID]*PresenceNotice // by room: the counts that wait for tellSlow
 	runs int
+}
 
-	// The current count; room is zero if there is none.
-	room   ID
-	here   map[ID]struct{}
-	others []ID // users of peers who have not been checked yet
-	online int
+// roomCount is valid while the hub's room points to it.
+type roomCount struct {
+	moved []ID // have joined or left since the last run; guarded by hub.mu
+
+	online    map[ID]struct{} // nil before the first step
+	unchecked []ID
+	listing   bool // the members after listed are unchecked too
+	listed    ID
+	sent      *int
 }
 
 func (c *onlineCounter) add(room ID) {
 	c.presence.crowds[room] = struct{}{}
-	if _, ok := c.queued[room]; !ok {
-		c.queued[room] = struct{}{}
-		c.queue = append(c.queue, room)
+	c.due[room] = struct{}{}
+}
+
+// arrive counts a user who was offline. Their session may have only some of their rooms, so it asks the store.
+func (c *onlineCounter) arrive(user ID) {
+	if len(c.counts) == 0 {
+		return
+	}
+	rooms, err := c.presence.engine.roomsHere(user)
+	if err != nil {
+		for _, n := range c.counts {
+			n.unchecked = append(n.unchecked, user)
+		}
+	}
+	for _, room := range rooms {
+		if n := c.counts[room]; n != nil && n.online != nil {
+			n.online[user] = struct{}{}
+		}
 	}
 }
 
-// run counts as many rooms as the time allows, and sends the counts. It makes some progress
-// in any case.
+func (c *onlineCounter) depart(user ID) {
+	for _, n := range c.counts {
+		delete(n.online, user)
+	}
+}
+
+// noteMoves tells a room's count of an entry. The caller holds hub.mu.
+func (r *room) noteMoves(en *entry) {
+	switch {
+	case r == nil || r.count == nil:
+	case en.broken:
+		r.count, r.online = nil, nil
+	default:
+		r.count.moved = append(append(r.count.moved, en.joined...), en.left...)
+	}
+}
+
+// followHub drops the invalid counts, and begins those that have a listener now.
+func (c *onlineCounter) followHub() {
+	h := c.presence.engine.hub
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for id, n := range c.counts {
+		if r := h.rooms[id]; r == nil || r.count != n {
+			delete(c.counts, id)
+			c.due[id] = struct{}{}
+		}
+		n.unchecked, n.moved = append(n.unchecked, n.moved...), nil
+	}
+	for id := range c.due {
+		if r := h.rooms[id]; r == nil {
+			delete(c.due, id)
+		} else if r.count == nil && (len(r.plain()) > 0 || len(h.memberWatchers[id]) > 0) {
+			r.count = &roomCount{}
+			c.counts[id] = r.count
+		}
+	}
+}
+
+// run sends the counts that are complete. It makes some progress with the others in any case.
 func (c *onlineCounter) run() {
-	start := time.Now()
-	var others []ID // read once, because many rooms may change together
-	for {
-		if c.room.IsZero() {
-			if len(c.queue) == 0 {
-				return
+	c.followHub()
+	start, inTime := time.Now(), true
+	for room, n := range c.counts {
+		for inTime && !n.complete() {
+			err := c.step(room, n)
+			if inTime = time.Since(start) < countTime; err != nil {
+				c.presence.engine.log.Error("could not count the online users of a room", "room", room, "err", err)
+				break
 			}
-			if others == nil {
-				others = c.presence.remoteUsers()
-			}
-			c.begin(others)
 		}
-		c.step()
-		if time.Since(start) >= countTime {
-			return
+		if _, due := c.due[room]; n.complete() && (due || n.sent != nil && *n.sent != len(n.online)) {
+			c.send(room, n)
 		}
 	}
 }
 
-func (c *onlineCounter) begin(others []ID) {
-	c.room, c.queue = c.queue[0], c.queue[1:]
-	delete(c.queued, c.room)
-	c.here, c.others = c.presence.engine.hub.usersIn(c.room), others
-	c.online = len(c.here)
-}
+func (n *roomCount) complete() bool { return n.online != nil && !n.listing && len(n.unchecked) == 0 }
 
-// step checks some more users, and sends the count after the last one.
-func (c *onlineCounter) step() {
-	e := c.presence.engine
-	n := min(countStep, len(c.others))
-	for _, user := range c.others[:n] {
-		if _, ok := c.here[user]; ok {
-			continue
+// step reads the store once for an incomplete count.
+func (c *onlineCounter) step(room ID, n *roomCount) error {
+	store, present := c.presence.engine.store, c.presence.announced
+	switch {
+	case n.online == nil:
+		r, err := store.Room(room)
+		if n.online, n.listing = map[ID]struct{}{}, r.Members < len(present); !n.listing {
+			n.unchecked = slices.Collect(maps.Keys(present))
 		}
-		role, err := e.store.Role(c.room, user)
+		return IgnoreNotFound(err)
+	case n.listing:
+		page, err := store.Members(room, n.listed, RoomsPage)
+		for i := range page {
+			if n.listed = page[i].ID; present[n.listed] != "" {
+				n.online[n.listed] = struct{}{}
+			}
+		}
+		n.listing = err != nil || len(page) == RoomsPage
+		return err
+	}
+	if user := n.unchecked[0]; present[user] != "" {
+		role, err := store.Role(room, user)
 		if err != nil {
-			e.log.Error("could not count the online users of a room", "room", c.room, "err", err)
-			c.end()
-			return
+			return err
 		}
-		if role != RoleNone {
-			c.online++
+		if n.online[user] = struct{}{}; role == RoleNone {
+			delete(n.online, user)
 		}
 	}
-	if c.others = c.others[n:]; len(c.others) == 0 {
-		n := &PresenceNotice{Type: "presence", Room: c.room, Online: new(c.online)}
-		e.hub.tellFolded(n.Type, &delivery{room: c.room, notice: n}, countedRooms(false))
-		c.slow[c.room] = n
-		c.end()
+	n.unchecked = n.unchecked[1:]
+	return nil
+}
+
+func (c *onlineCounter) send(room ID, n *roomCount) {
+	e, first := c.presence.engine, n.sent == nil
+	delete(c.due, room)
+	if n.sent, n.unchecked = new(len(n.online)), nil; !e.large(room) {
+		return
+	}
+	notice := &PresenceNotice{Type: "presence", Room: room, Online: n.sent}
+	e.hub.tellFolded(notice.Type, &delivery{room: room, notice: notice}, countedRooms(false))
+	if c.slow[room] = notice; first { // its listeners have no number yet
+		e.hub.mu.Lock()
+		defer e.hub.mu.Unlock()
+		c.tellSlowLocked(room)
 	}
 }
 
@@ -104,15 +179,20 @@ func (c *onlineCounter) tellSlow() {
 	if h.count >= delayCrowd && c.runs%slowCountRuns != 0 {
 		return
 	}
-	for room, n := range c.slow {
-		for s := range h.memberWatchers[room] {
-			if s.watch.SlowCounts {
-				h.foldLocked(&fold{subject: foldSubject{kind: "slow count"}, delivery: delivery{room: room, notice: n}, only: countedRooms(true)})
-				break
-			}
+	for room := range c.slow {
+		c.tellSlowLocked(room)
+	}
+}
+
+func (c *onlineCounter) tellSlowLocked(room ID) {
+	h := c.presence.engine.hub
+	for s := range h.memberWatchers[room] {
+		if s.watch.SlowCounts {
+			h.foldLocked(&fold{subject: foldSubject{kind: "slow count"}, delivery: delivery{room: room, notice: c.slow[room]}, only: countedRooms(true)})
+			break
 		}
 	}
-	clear(c.slow)
+	delete(c.slow, room)
 }
 
 // countedRooms selects the rooms whose counts a session receives at one of the two paces.
@@ -124,5 +204,3 @@ func countedRooms(slow bool) func(*Watch) []ID {
 		return w.Members
 	}
 }
-
-func (c *onlineCounter) end() { c.room, c.here, c.others = ID{}, nil, nil }

@@ -37,7 +37,9 @@ func (p *presence) tellSizes() {
 	e := p.engine
 	e.hub.keepOccupied(rooms)
 	for id := range rooms {
-		p.crowds[id] = struct{}{}
+		if p.crowds[id] = struct{}{}; p.onlineCounter.counts[id] == nil { // it may have just become large
+			p.onlineCounter.add(id)
+		}
 	}
 	if len(rooms) == 0 {
 		return

@@ -90,31 +90,6 @@ func (p *presence) elsewhere(user ID) Status {
 	return best
 }
 
-// remoteUsers returns every user who has a session on a peer, once.
-func (p *presence) remoteUsers() (users []ID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	nodes := make([]map[ID]Status, 0, len(p.remote))
-	for _, here := range p.remote {
-		for user := range here {
-			if !anyHas(nodes, user) {
-				users = append(users, user)
-			}
-		}
-		nodes = append(nodes, here)
-	}
-	return users
-}
-
-func anyHas(nodes []map[ID]Status, user ID) bool {
-	for _, users := range nodes {
-		if _, ok := users[user]; ok {
-			return true
-		}
-	}
-	return false
-}
-
 // say reports whether the peers must be sent a user's status on this node, and records that
 // they are.
 func (p *presence) say(user ID, here Status) bool {

@@ -20,6 +20,8 @@ type presenceModel struct {
 	watch *client
 	read  int // notices of watch that have been taken
 
+	outside map[engine.ID]bool // of the large room
+
 	here  map[engine.ID][]*modelSession
 	there map[engine.Origin]map[engine.ID]engine.Status
 
@@ -68,7 +70,7 @@ func (m *presenceModel) step() {
 	node := engine.Origin(1 + m.rng.IntN(3))
 	status := statuses[m.rng.IntN(len(statuses))]
 	sessions := m.here[user.User]
-	switch m.rng.IntN(8) {
+	switch m.rng.IntN(9) {
 	case 0, 1:
 		c := m.n.connect(user, "")
 		m.here[user.User] = append(sessions, &modelSession{c.session, engine.Online})
@@ -92,6 +94,20 @@ func (m *presenceModel) step() {
 		m.peerSays(node, user.User, engine.Offline)
 	case 7:
 		m.restart(node)
+	case 8:
+		m.joinOrLeave(user)
+	}
+}
+
+func (m *presenceModel) joinOrLeave(who *engine.Identity) {
+	var err error
+	if m.outside[who.User] = !m.outside[who.User]; m.outside[who.User] {
+		_, err = m.n.Leave(bg, who, m.large)
+	} else {
+		_, _, err = m.n.Join(bg, who, m.large)
+	}
+	if err != nil {
+		m.t.Fatal(err)
 	}
 }
 
@@ -163,7 +179,7 @@ func (m *presenceModel) check(step int) {
 		case !stranger && heard != want && (ok || want != engine.Offline):
 			m.t.Fatalf("step %d: user %d is %q, the room heard %q", step, i, want, heard)
 		}
-		if !stranger && want != engine.Offline {
+		if !m.outside[who.User] && want != engine.Offline {
 			online++
 		}
 		if local, said := m.local(who.User), m.peered[who.User]; local != said && (local != engine.Offline || said != "") {
@@ -220,6 +236,7 @@ func TestPresenceOverNodesModel(t *testing.T) {
 		m.who = append(m.who, m.n.AddUser(fmt.Sprint("user-", i)))
 	}
 	inside := m.who[:len(m.who)-1]
+	m.outside = map[engine.ID]bool{m.who[len(inside)].User: true}
 	m.small = m.n.AddRoom("small", inside...)
 	m.large = m.n.AddRoom("large", inside...)
 	m.n.crowd(m.large, engine.PresenceLimit)
