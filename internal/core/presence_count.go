@@ -6,8 +6,11 @@ import (
 	"time"
 )
 
-// countTime bounds the store reads of one run; the next run continues.
-const countTime = 100 * time.Millisecond
+// A run stops reading the store once it has passed both of these; the next run continues.
+const (
+	countTime  = 100 * time.Millisecond
+	countSteps = 64
+)
 
 // Among thousands of members somebody connects every second, so their count would be a write each second to
 // everybody who has the room open. On a node with delayCrowd sessions, those with Watch.SlowCounts
@@ -105,11 +108,10 @@ func (c *onlineCounter) followHub() {
 // run sends the counts that are complete. It makes some progress with the others in any case.
 func (c *onlineCounter) run() {
 	c.followHub()
-	start, inTime := time.Now(), true
+	start, steps := time.Now(), 0
 	for room, n := range c.counts {
-		for inTime && !n.complete() {
-			err := c.step(room, n)
-			if inTime = time.Since(start) < countTime; err != nil {
+		for ; !n.complete() && (steps < countSteps || time.Since(start) < countTime); steps++ {
+			if err := c.step(room, n); err != nil {
 				c.presence.engine.log.Error("could not count the online users of a room", "room", room, "err", err)
 				break
 			}

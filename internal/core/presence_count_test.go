@@ -59,7 +59,7 @@ func TestCountsFollowDifferences(t *testing.T) {
 		heard, runs := map[engine.ID]int{}, 0
 		for _, room := range rooms {
 			for ; heard[room] != online; runs++ {
-				if runs > 3*len(rooms) { // a starved run still makes one step
+				if runs == 5 { // a run is a second
 					t.Fatalf("a room has %d online, want %d", heard[room], online)
 				}
 				n.core.TellPresence()
@@ -82,4 +82,20 @@ func TestCountsFollowDifferences(t *testing.T) {
 	expect(rooms, 1, 0)
 	n.PeerPresent(6, people)
 	expect(rooms, 300, 0)
+}
+
+func TestFirstCountIsNotSlow(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	other := h.AddUser("other")
+	for range core.DelayCrowd {
+		h.connect(other, "")
+	}
+	h.view(h.people[0], "", &core.Watch{})
+	h.core.TellPresence()
+	late := h.view(h.people[0], "", &core.Watch{Members: []core.ID{h.room}, SlowCounts: true})
+	late.expect("ready") // without a listener, the room was not counted
+	h.core.TellPresence()
+	h.core.SendFolds(core.FoldSlots)
+	late.expect("presence", `"online":1}`)
 }
