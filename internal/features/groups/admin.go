@@ -91,7 +91,7 @@ func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err err
 		}
 		before := g.Listed
 		if err == nil {
-			err = g.change(b, named, removed)
+			err = g.change(b, c.Who.User, named, removed)
 		}
 		switch {
 		case err != nil || in.Claim == nil:
@@ -138,11 +138,22 @@ func create(b *core.Batch, name string) (group, error) {
 }
 
 // change adds the named people, except those whom it removes. It replaces Listed with a new slice.
-func (g *group) change(b *core.Batch, named, removed []core.ID) error {
+func (g *group) change(b *core.Batch, by core.ID, named, removed []core.ID) error {
 	listed, err1 := withoutDeleted(b.Tx, g.Listed)
 	named, err2 := withoutDeleted(b.Tx, named)
 	err := cmp.Or(err1, err2)
 	g.Listed = listed
+	for i := 0; err == nil && i < len(named); i++ {
+		in, failed := g.has(b.Tx, named[i])
+		switch leaves := slices.Contains(removed, named[i]); {
+		case failed != nil:
+			err = failed
+		case in && leaves:
+			err = g.audit(b, by, "leave_group", named[i])
+		case !in && !leaves:
+			err = g.audit(b, by, "join_group", named[i])
+		}
+	}
 	for i := 0; err == nil && i < len(removed); i++ {
 		err = g.remove(b, removed[i])
 	}

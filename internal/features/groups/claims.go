@@ -78,9 +78,9 @@ func Follow(e *core.Engine, b *core.Batch, user core.ID, results claimcheck.Resu
 		switch err = core.IgnoreNotFound(missing); {
 		case err != nil || g.key != all[i].key:
 		case joins:
-			changed, err = append(changed, g), cmp.Or(g.add(b, user, false), g.auditClaim(b, "provider_join_group", user))
+			changed, err = append(changed, g), cmp.Or(g.add(b, user, false), g.audit(b, core.ID{}, "provider_join_group", user))
 		default:
-			changed, err = append(changed, g), cmp.Or(g.remove(b, user), g.auditClaim(b, "provider_leave_group", user))
+			changed, err = append(changed, g), cmp.Or(g.remove(b, user), g.audit(b, core.ID{}, "provider_leave_group", user))
 		}
 	}
 	if err != nil {
@@ -89,6 +89,6 @@ func Follow(e *core.Engine, b *core.Batch, user core.ID, results claimcheck.Resu
 	return applyToUser(b, user, changed)
 }
 
-func (g *group) auditClaim(b *core.Batch, action string, user core.ID) error {
-	return core.AuditIn(b, core.AuditEntry{Action: action, User: user, Object: g.ID.String(), Details: map[string]string{"name": g.Name}})
+func (g *group) audit(b *core.Batch, by core.ID, action string, user core.ID) error {
+	return core.AuditIn(b, core.AuditEntry{Action: action, By: by, User: user, Object: g.ID.String(), Details: map[string]string{"name": g.Name}})
 }

@@ -82,7 +82,7 @@ func Label(e *core.Engine, who *core.Identity, room core.ID, page []core.Member)
 	return err
 }
 
-var errNoMember = &core.Error{Code: core.CodeNotFound, Message: "the user is not a member of this room"}
+var errNoMember = &core.Error{Code: core.CodeConflict, Message: "the user is not a member of this room: add them first"}
 
 // Keep is the handler that makes a membership permanent.
 func Keep(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {

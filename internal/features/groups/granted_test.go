@@ -34,7 +34,7 @@ func TestPermanentMembership(t *testing.T) {
 	x := newTeam(t)
 	x.grant("design", `"add":["cyd","root"]`)
 	x.Succeeds(rooms.Leave(t.Context(), x.Engine, x.Root, x.Tea))
-	x.Refused(enginetest.Naming(x.Root, "root"), "adminKeepMember", "", core.CodeNotFound)
+	x.Refused(enginetest.Naming(x.Root, "root"), "adminKeepMember", "", core.CodeConflict)
 	x.Do(enginetest.Naming(x.Root, "cyd"), "adminKeepMember", "")
 	x.has("ann bob cyd")
 	x.Do(x.about("design"), "adminDeleteGroup", "")

@@ -31,7 +31,7 @@ var Feature = feature.Feature{Name: "room", Operations: []feature.Operation{
 	{ID: "adminSetMember", Access: feature.Admin, Summary: "Add a user to a room, or change the role",
 		Method: "PUT", Path: "/admin/rooms/{room}/members/{user}", Errors: feature.Conflict, Params: rooms.AnnounceParams, Handler: feature.Handle(setMember)},
 	{ID: "adminKeepMember", Access: feature.Admin, Summary: "Make a membership permanent, so that it outlasts the groups that grant it",
-		Method: "PUT", Path: "/admin/rooms/{room}/members/{user}/permanent", Handler: feature.Handle(groups.Keep),
+		Method: "PUT", Path: "/admin/rooms/{room}/members/{user}/permanent", Errors: feature.Conflict, Handler: feature.Handle(groups.Keep),
 		Command: "keep", Samples: []string{"lobby ada"}, Done: "{user} stays in {room} without a group"},
 	{ID: "adminAddEveryone", Access: feature.Admin, Summary: "Add existing accounts to a public room, in steps: repeat with next as cursor until it is null",
 		Method: "POST", Path: "/admin/rooms/{room}/members/all", Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addAll)},

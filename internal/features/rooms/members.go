@@ -68,7 +68,7 @@ func SetMember(ctx context.Context, e *core.Engine, who *core.Identity, room, us
 	a := core.ActInvite
 	if role > core.RoleMember || had > core.RoleMember {
 		a = core.ActPromote
-		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "set_member", User: user, Details: map[string]string{"role": role.String()}})
+		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "set_member", Room: room, User: user, Details: map[string]string{"role": role.String()}})
 	}
 	var added addition
 	r, _, err := e.Enter(who, room, a)
@@ -117,7 +117,7 @@ func RemoveMember(ctx context.Context, e *core.Engine, who *core.Identity, room,
 		return core.Receipt{}, core.ErrNotFound
 	}
 	if user != who.User {
-		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "remove_member", User: user})
+		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "remove_member", Room: room, User: user})
 	}
 	return WriteRole(ctx, e, who, room, user, core.RoleNone)
 }
