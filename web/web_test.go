@@ -229,7 +229,9 @@ func history(t *testing.T, n *node, ada, bob *window) {
 	ada.Until("have read all", `!document.querySelector("[data-testid=badge]")`)
 
 	// That what is read stays where it is while older pages come is TestScroll's.
-	ada.Until("have loaded", `document.querySelector("[data-testid=log]").ariaBusy === "false"`)
+	// The first frame shows cached messages, which the connection may replace.
+	ada.Until("be online", `document.querySelector("[data-testid=banner][data-state=online]")`)
+	ada.Until("have loaded", `((log) => log.ariaBusy === "false" && log.scrollTop > 300)(document.querySelector("[data-testid=log]"))`)
 	ada.Eval(`(async () => {
 		const log = document.querySelector("[data-testid=log]");
 		log.scrollTop -= 300; // a start may have loaded only one page
