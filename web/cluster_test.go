@@ -159,7 +159,7 @@ func (x *clusterTest) check(t *testing.T) {
 		t.Errorf("the nodes have %q: want %q", got, want)
 	}
 	for _, w := range []*window{x.ada, x.bob} {
-		if got := w.readAll(); !slices.Equal(got, first) {
+		if got := w.readAll(first[0].ID); !slices.Equal(got, first) {
 			t.Errorf("%s's page shows %v: want %v", w.Name, got, first)
 		}
 	}
@@ -167,15 +167,14 @@ func (x *clusterTest) check(t *testing.T) {
 
 // readAll is what the page shows of a room, from its beginning to the newest,
 // one row after another.
-func (w *window) readAll() []message {
+func (w *window) readAll(first string) []message {
 	w.T.Helper()
-	// The rows of the previous position stay in the document until the next frame, far below the view.
+	// The rows of the previous position stay in the document until the next frame.
 	w.Until("show the first messages", `(() => {
 		const log = document.querySelector("[data-testid=log]");
 		log.scrollTop = 0;
-		const first = log.querySelector("[data-testid=message]");
-		return log.querySelector("[data-testid=beginning]") && first.getBoundingClientRect().top < log.getBoundingClientRect().bottom;
-	})()`)
+		return log.querySelector("[data-testid=beginning]") && log.querySelector("[data-testid=message]").dataset.id === %q;
+	})()`, first)
 	return browsertest.Value[[]message](w.Window, `(async () => {
 		const log = document.querySelector("[data-testid=log]");
 		const frame = () => new Promise((done) => requestAnimationFrame(done));
