@@ -20,7 +20,7 @@ type observedStranger struct {
 }
 
 func (h *observedHistory) addStranger() {
-	u := &observedUser{name: "stranger-" + h.word, displayName: h.newMarker(marker{stranger: true})}
+	u := &observedUser{name: "stranger-" + h.word, replies: map[string]int{}, displayName: h.newMarker(marker{stranger: true})}
 	u.id = h.must(h.admin, "POST", "/admin/users", object{"username": u.name, "display_name": u.displayName.text, "bot": true}).text("id")
 	u.token = h.must(h.admin, "POST", "/admin/users/"+u.id+"/tokens", object{}).text("token")
 	h.converge()

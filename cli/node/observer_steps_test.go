@@ -247,6 +247,9 @@ func (h *observedHistory) post(u *observedUser, r *observedRoom, other *observed
 				reader.replies[m.root]++
 			}
 		}
+		if s := h.stranger; s != nil { // the notice follows the reply, so their next socket may get it
+			s.replies[m.root]++
+		}
 	})
 	h.useCards(m)
 }
