@@ -41,7 +41,7 @@ func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	m := &roomMaker{engine: h.engine, apply: h.apply, known: map[engine.ID]engine.Standing{}}
-	if err = m.store(next); err == nil {
+	if err = m.store(next); err == nil && !m.room.IsZero() { // a request without events only checks the name
 		_, err = (*core.Engine)(h.engine).Audit(core.WithAudit(context.WithoutCancel(r.Context()), &core.AuditEntry{Action: "restore_room", Room: m.room}))
 	}
 	if err != nil {

@@ -205,7 +205,7 @@ func RevokeOthers(ctx context.Context, e *core.Engine, who *core.Identity) (core
 		if err := RevokeAll(b, who.User, others); err != nil {
 			return err
 		}
-		if _, ok := b.Tx.(core.RecordReader); !ok {
+		if e.Requires("RecordReader") != nil {
 			return nil // an embedder's store may have no records
 		}
 		return core.SoleSessions.SetIn(b, core.OfUser(who.User), "", core.SoleSession{Kept: who.Token, Since: b.Id(b.Stamp())})

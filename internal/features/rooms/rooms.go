@@ -111,8 +111,8 @@ func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out co
 
 // Rows implements feature.Table.
 func (l *MemberList) Rows() [][]string {
-	return feature.Rows("ID,USERNAME,ROLE,DISPLAY NAME,GROUP", l.Items, func(m core.Member) []string {
-		return []string{m.ID.String(), m.Username, m.RoomRole.String(), m.DisplayName, m.Group}
+	return feature.Rows("ID,USERNAME,ROLE,DISPLAY NAME", l.Items, func(m core.Member) []string {
+		return []string{m.ID.String(), m.Username, m.RoomRole.String(), m.DisplayName}
 	})
 }
 
