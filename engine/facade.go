@@ -576,7 +576,8 @@ type Concern = core.Concern
 //		MaxMessage int  // bytes of a body, 16 KiB
 //
 //		// A client that is more events behind than this receives Reset, because reloading is cheaper.
-//		ResumeLimit uint64 // 100,000
+//		// Read markers do not count.
+//		ResumeLimit uint64 // 300,000
 //
 //		// Ready announces these to clients; the connections enforce them.
 //		HeartbeatInterval, HeartbeatTimeout time.Duration // 25 s, 20 s

@@ -103,5 +103,20 @@ func (e *Engine) proves(from Position) bool {
 			seq = try - 1
 		}
 	}
-	return false
+	return low == from.Seq(o) && e.droppedAround(o, low, from.proof.stamp)
+}
+
+// droppedScan bounds the search for the end of a run of dropped events.
+const droppedScan = 1024
+
+// droppedAround reports whether an event has left the log, as most read markers do, and may have had a stamp.
+// The caller knows that the events before it are older. So if the directory did go back in time, all new
+// events that the cursor covers have been dropped, and its client misses nothing.
+func (e *Engine) droppedAround(o Origin, seq uint64, stamp Stamp) bool {
+	for entry, err := range e.store.Events(o, seq-1, min(seq+droppedScan, e.Position().Seq(o))) {
+		if err != nil || entry.Kind != KindSkipped {
+			return err == nil && entry.Stamp > stamp
+		}
+	}
+	return true
 }

@@ -82,7 +82,8 @@ type Config struct {
 	MaxMessage int            // bytes of a body, 16 KiB
 
 	// A client that is more events behind than this receives Reset, because reloading is cheaper.
-	ResumeLimit uint64 // 100,000
+	// Read markers do not count.
+	ResumeLimit uint64 // 300,000
 
 	// Ready announces these to clients; the connections enforce them.
 	HeartbeatInterval, HeartbeatTimeout time.Duration // 25 s, 20 s
@@ -111,7 +112,7 @@ func (c Config) withDefaults() (Config, error) {
 	c.Password = cmp.Or(c.Password, password.DefaultCost)
 	c.TokenLifetime = cmp.Or(c.TokenLifetime, 30*24*time.Hour)
 	c.MaxMessage = cmp.Or(c.MaxMessage, 16<<10)
-	c.ResumeLimit = cmp.Or(c.ResumeLimit, 100_000)
+	c.ResumeLimit = cmp.Or(c.ResumeLimit, 300_000)
 	c.HeartbeatInterval = cmp.Or(c.HeartbeatInterval, 25*time.Second)
 	c.HeartbeatTimeout = cmp.Or(c.HeartbeatTimeout, 20*time.Second)
 	return c, c.Registration.check()

@@ -1,5 +1,7 @@
 package core
 
+import "unsafe"
+
 // ShrinkRing makes the hub forget all but a few recent events, so that sessions
 // that were away are served from the log.
 func (e *Engine) ShrinkRing(events int) { e.hub.ringMax = events }
@@ -111,3 +113,17 @@ const ReplayEvents = replayEvents
 
 // MessageRecordReader is for the check that package storage implements it.
 type MessageRecordReader = messageRecordReader
+
+// LimitMarkerIndex sets the memory for markers in the log index. Call it while nothing is written.
+func (e *Engine) LimitMarkerIndex(bytes int) { e.recent.markers.budget = bytes }
+
+// LogIndexSize returns how many log entries the index spans, and the bytes of its markers.
+func (e *Engine) LogIndexSize() (entries uint64, markerBytes int) {
+	x := e.recent
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, list := range x.markers.lists {
+		markerBytes += markerListBytes + cap(list)*int(unsafe.Sizeof(list[0]))
+	}
+	return e.store.Position().Behind(x.segments[0].base()), markerBytes
+}

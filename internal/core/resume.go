@@ -21,7 +21,7 @@ import (
 //     the cursor. Each is read from the log, and its subject is told as it is now: a
 //     message with all its edits. The session then tries the ring again. The client's
 //     reading sets the pace, so its token and its memberships are checked as it goes.
-//  3. Where the index does not reach back to the cursor, the answer is Reset.
+//  3. Where the index cannot reach back to the cursor (resume_index_extend.go), the answer is Reset.
 //
 // A cursor of another node may lack events that came here before others that it has.
 // That matters to posts alone, which hide later ones of their room with the same nonce:
@@ -110,7 +110,7 @@ func (e *Engine) resumePoint(ctx context.Context, cursor string) (from Position,
 		reason = "this node has not seen the cursor's position"
 	case !e.volatile() && !e.proves(from):
 		reason = "the node's data is older than the cursor"
-	case e.Position().Behind(from) > e.cfg.ResumeLimit || !e.recent.reaches(from):
+	case !e.withinWindow(ctx, from):
 		reason = "the cursor is too old to resume from"
 	case e.lacksImport(from):
 		reason = "history has been imported since the cursor"
@@ -125,6 +125,15 @@ func (e *Engine) resumePoint(ctx context.Context, cursor string) (from Position,
 		return at, true, ""
 	}
 	return e.hub.current(), false, reason
+}
+
+// withinWindow reports whether the log index has all that a position lacks.
+func (e *Engine) withinWindow(ctx context.Context, from Position) bool {
+	ok, err := e.recent.admits(ctx, from)
+	if err != nil && ctx.Err() == nil {
+		e.log.Warn("could not read older events for a returning client", "err", err)
+	}
+	return ok
 }
 
 // catchingUp reports whether a session must read the log before it is live.
@@ -279,8 +288,12 @@ func (e *Engine) readLogged(at indexedEvent) (ev *Event, err error) {
 
 // replayEvent returns what one event of the log tells the session, and whether by it
 // the user has joined a room that the session did not know.
-func (e *Engine) replayEvent(s *Session, r *resumption, at indexedEvent) (told []any, joined bool, err error) {
-	ev, err := e.logged(at)
+func (e *Engine) replayEvent(s *Session, r *resumption, at missedEvent) (told []any, joined bool, err error) {
+	if at.kind == KindRead {
+		told, err = e.toldOf(s, r, &Event{Origin: at.origin, Seq: at.seq, Kind: KindRead, Room: at.room, User: at.user, Payload: &Read{}}, false)
+		return told, false, err
+	}
+	ev, err := e.logged(at.indexedEvent)
 	if err != nil {
 		return nil, false, err
 	}

@@ -83,7 +83,7 @@ func BenchmarkResume(b *testing.B) {
 }
 
 // handTo applies what one node has and the other lacks.
-func handTo(b *testing.B, from, to *node) {
+func handTo(b testing.TB, from, to *node) {
 	var events []*engine.Event
 	for origin, seq := range from.store.Position().All() {
 		for le, err := range from.store.Events(origin, to.Position().Seq(origin), seq) {

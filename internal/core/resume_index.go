@@ -8,28 +8,32 @@ import (
 
 // Bounds of the log index.
 const (
-	indexSegments   = 4       // the oldest is dropped as a whole
-	indexSegmentMax = 250_000 // events
+	indexSegments   = 8       // full ones. The oldest is dropped as a whole
+	indexSegmentMax = 125_000 // events
 	indexMarkEvery  = 1024    // events between two positions that are kept
 )
 
 // logIndex lists the newest events of the log by the rooms and users that they
 // concern, in the order in which they came to this node. It reaches back at least
-// Config.ResumeLimit events, and costs some 40 bytes for each. It is in memory
-// only: load makes it from the log.
+// Config.ResumeLimit events, and costs some 40 bytes for each. Read markers do not count
+// (resume_index_markers.go). It is in memory only: load and extend make it from the log.
 type logIndex struct {
 	store   Store
-	segment int // events of one
+	limit   uint64 // Config.ResumeLimit
+	segment int    // events of one
 
-	mu       sync.RWMutex
-	segments []*indexSegment // oldest first; the last one grows
-	types    []string        // of the records that have labels
+	mu        sync.RWMutex
+	segments  []*indexSegment // oldest first; the last one grows
+	types     []string        // of the records that have labels
+	markers   markerIndex
+	extending chan struct{} // closed when the running extend ends; nil if none runs
+	exhausted bool          // extend gets no further
 }
 
 // indexSegment is a part of the index that is filled once and dropped as a whole.
 type indexSegment struct {
 	first    uint64     // number of its first event
-	marks    []Position // marks[i] covers what came before event i*indexMarkEvery, and no more
+	marks    []Position // marks[i] covers the events before i*indexMarkEvery, and the markers among them
 	position Position   // covers what came before the next event; not shared
 	events   []indexedEvent
 	labels   []eventLabel           // of events
@@ -45,17 +49,27 @@ type indexedEvent struct {
 	large  bool // it is a reaction or a record of a message, and its room was large
 }
 
+// missedEvent is an event that a session lacks.
+type missedEvent struct {
+	indexedEvent
+	room, user ID // of a marker, which needs no read of the log
+}
+
 // newLogIndex returns an index for cursors that are at most limit events behind.
 func newLogIndex(s Store, limit uint64) *logIndex {
-	return &logIndex{store: s, segment: int(min(limit/(indexSegments-2)+1, indexSegmentMax))}
+	return &logIndex{store: s, limit: limit, segment: int(min(limit/(indexSegments-2)+1, indexSegmentMax)), markers: markerIndex{budget: markerIndexBytes}}
 }
 
 func newIndexSegment(first uint64, base Position) *indexSegment {
-	return &indexSegment{first: first, position: base.own(), lists: map[ID][]uint32{}, latest: map[foldSubject]uint32{}}
+	return &indexSegment{first: first, marks: []Position{base.own()}, position: base.own(), lists: map[ID][]uint32{}, latest: map[foldSubject]uint32{}}
 }
 
 // add lists an event that has been committed. Only the committer calls it, in order.
 func (x *logIndex) add(ev *Event) {
+	if ev.Kind == KindRead || ev.Kind == KindSkipped {
+		x.addUncounted(ev)
+		return
+	}
 	lists, tag := x.classify(ev, make([]ID, 0, 2))
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -65,14 +79,37 @@ func (x *logIndex) add(ev *Event) {
 	}
 }
 
+// addUncounted adds a marker, or an event that has left the log.
+func (x *logIndex) addUncounted(ev *Event) {
+	var in Room
+	if ev.Kind == KindRead {
+		in, _ = x.store.Room(ev.Room) // without it, everybody in the room is offered the marker
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.segments[len(x.segments)-1].position.raise(ev.Origin, ev.Seq)
+	if ev.Kind == KindRead {
+		x.markers.add(ev, in, x.nextLocked())
+	}
+}
+
+// fullFromLocked reports whether the index needs no segments before the one at i.
+func (x *logIndex) fullFromLocked(i int) bool {
+	return x.nextLocked()-x.segments[i].first >= uint64((indexSegments-1)*x.segment)
+}
+
 func (x *logIndex) addLocked(ev indexedEvent, subjects []ID) {
 	g := x.segments[len(x.segments)-1]
 	if len(g.events) >= x.segment {
 		g.latest = nil
 		g = newIndexSegment(g.first+uint64(len(g.events)), g.position)
 		x.segments = append(x.segments, g)
-		if len(x.segments) > indexSegments {
-			x.segments = slices.Delete(x.segments, 0, 1)
+		if x.fullFromLocked(1) {
+			for x.fullFromLocked(1) { // those of extend may be short
+				x.segments = slices.Delete(x.segments, 0, 1)
+			}
+			base := x.segments[0].base()
+			x.markers.dropWhile(func(m *indexedMarker) bool { return !m.lackedBy(base) })
 		}
 	}
 	g.add(ev, subjects)
@@ -80,7 +117,7 @@ func (x *logIndex) addLocked(ev indexedEvent, subjects []ID) {
 
 func (g *indexSegment) add(ev indexedEvent, subjects []ID) {
 	n := len(g.events)
-	if n%indexMarkEvery == 0 {
+	if n > 0 && n%indexMarkEvery == 0 {
 		g.marks = append(g.marks, g.position.own())
 	}
 	g.events, g.labels = append(g.events, ev), append(g.labels, eventLabel{})
@@ -91,12 +128,7 @@ func (g *indexSegment) add(ev indexedEvent, subjects []ID) {
 }
 
 // base covers all that came before the segment.
-func (g *indexSegment) base() Position {
-	if len(g.marks) == 0 {
-		return g.position
-	}
-	return g.marks[0]
-}
+func (g *indexSegment) base() Position { return g.marks[0] }
 
 // next is the number of the next event. All before it are in the store.
 func (x *logIndex) next() uint64 {
@@ -110,29 +142,23 @@ func (x *logIndex) nextLocked() uint64 {
 	return g.first + uint64(len(g.events))
 }
 
-// reaches reports whether the index has all that a position lacks.
-func (x *logIndex) reaches(from Position) bool {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	return from.Covers(x.segments[0].base())
-}
-
-// sinceLocked returns the number of the first event that a position lacks. It is
-// not ok if there may be one that the index has dropped.
-func (x *logIndex) sinceLocked(from Position) (number uint64, ok bool) {
+// sinceLocked returns a number before which a position lacks no event, and a lower one before which it lacks
+// no marker either. It is not ok if it may lack one that the index has dropped.
+func (x *logIndex) sinceLocked(from Position) (events, markers uint64, ok bool) {
 	i := len(x.segments) - 1
 	for ; i >= 0 && !from.Covers(x.segments[i].base()); i-- {
 	}
-	if i < 0 {
-		return 0, false
+	if i < 0 || !from.Covers(x.markers.lost) {
+		return 0, 0, false
 	}
 	g := x.segments[i]
 	covered := sort.Search(len(g.marks), func(m int) bool { return !from.Covers(g.marks[m]) })
 	at := max(covered-1, 0) * indexMarkEvery
+	markers = g.first + uint64(at)
 	for at < len(g.events) && !from.lacks(g.events[at]) {
 		at++
 	}
-	return g.first + uint64(at), true
+	return g.first + uint64(at), markers, true
 }
 
 func (p Position) lacks(ev indexedEvent) bool { return ev.seq > p.Seq(ev.origin) }
@@ -140,17 +166,23 @@ func (p Position) lacks(ev indexedEvent) bool { return ev.seq > p.Seq(ev.origin)
 // missed returns, in order, the oldest events that concern a user who is in rooms
 // and that from lacks and to has; of those that made a room only the ones from the
 // number made on. all says that there are no more.
-func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, limit int, filter replayFilter) (events []indexedEvent, all, ok bool) {
+func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, limit int, filter replayFilter) (events []missedEvent, all, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	since, ok := x.sinceLocked(from)
+	since, markersSince, ok := x.sinceLocked(from)
 	if !ok {
 		return nil, false, false
 	}
 	between := func(ev indexedEvent) bool { return from.lacks(ev) && !to.lacks(ev) }
 	enough := limit + 1 // one more shows that these are not all
 	classes := filter.classes(x.types)
-	for _, g := range x.segments {
+	markers := x.markers.missed(user, rooms, filter.markers, markersSince, from, to, enough)
+	addMarkers := func(before uint64) {
+		for ; len(markers) > 0 && markers[0].before <= before; markers = markers[1:] {
+			events = append(events, markers[0].event())
+		}
+	}
+	for _, g := range x.segmentsFromLocked(since) {
 		wanted := func(n uint32) bool {
 			l := g.labels[n]
 			return !filter.skips(l, classes[l.tag], l.next > 0 && between(g.events[l.next]) && !filter.blocks(g.labels[l.next])) && between(g.events[n])
@@ -163,13 +195,23 @@ func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, l
 		}
 		slices.Sort(list)
 		for _, n := range slices.Compact(list) {
-			if len(events) == limit {
-				return events, false, true
+			if addMarkers(g.first + uint64(n)); len(events) >= limit {
+				return events[:limit], false, true
 			}
-			events = append(events, g.events[n])
+			events = append(events, missedEvent{indexedEvent: g.events[n]})
 		}
 	}
-	return events, true, true
+	addMarkers(x.nextLocked())
+	return events[:min(len(events), limit)], len(events) <= limit, true
+}
+
+// segmentsFromLocked leaves out the segments that end before an event.
+func (x *logIndex) segmentsFromLocked(number uint64) []*indexSegment {
+	list := x.segments
+	for len(list) > 1 && list[1].first <= number {
+		list = list[1:]
+	}
+	return list
 }
 
 // overtaken returns the posts in rooms that from has although it lacks events
@@ -177,11 +219,11 @@ func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, l
 func (x *logIndex) overtaken(rooms []ID, from Position) (events []indexedEvent, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	since, ok := x.sinceLocked(from)
+	since, _, ok := x.sinceLocked(from)
 	if !ok {
 		return nil, false
 	}
-	for _, g := range x.segments {
+	for _, g := range x.segmentsFromLocked(since) {
 		wanted := func(n uint32) bool { return g.events[n].kind == KindPosted && !from.lacks(g.events[n]) }
 		var list []uint32
 		for _, room := range rooms {

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Most events of a crowd mean nothing to a session that resumes: the read markers of others, and
+// Many events of a crowd mean nothing to a session that resumes: the profiles of others, and
 // reactions and votes that later ones have outdated. The log index labels those, so that a replay skips
 // them without reading them. It sends the last event of each folded subject, as its present state.
 
@@ -18,8 +18,7 @@ type eventLabel struct {
 }
 
 const (
-	tagMarker   = iota + 1 // one that sessions may opt out of
-	tagReaction            // in a large room
+	tagReaction = iota + 1 // in a large room
 	tagRecords             // plus an index of logIndex.types: a record of the server, or of a message in a large room
 )
 
@@ -27,11 +26,11 @@ func actorHash(id ID) uint16 { return uint16(crc32.ChecksumIEEE(id[:])) }
 
 // hasDetails reports whether the index needs more of an event than its kind and its room.
 func hasDetails(k Kind) bool {
-	return k == KindMemberSet || k == KindBlocked || k == KindRecordSet || k == KindRead || k == KindReacted
+	return k == KindMemberSet || k == KindBlocked || k == KindRecordSet || k == KindReacted
 }
 
 // classify appends the rooms and users that an event concerns to lists, and returns its tag. In a large
-// room, joins, leaves and read markers concern their user alone.
+// room, joins and leaves concern their user alone.
 func (x *logIndex) classify(ev *Event, lists []ID) (_ []ID, tag uint8) {
 	room := ev.Room
 	var r Room
@@ -43,12 +42,6 @@ func (x *logIndex) classify(ev *Event, lists []ID) (_ []ID, tag uint8) {
 	case *MemberSet:
 		if lists = append(lists, ev.User); large {
 			room = ID{}
-		}
-	case *Read:
-		if large {
-			room = ev.User
-		} else if r.Members > 0 && !IsPersonal(r) {
-			tag = tagMarker
 		}
 	case *Reacted:
 		if large {
@@ -73,22 +66,29 @@ func (x *logIndex) classify(ev *Event, lists []ID) (_ []ID, tag uint8) {
 	return lists, tag
 }
 
+// recordTagLocked returns the tag of a type of records; zero if there are too many types.
+func (x *logIndex) recordTagLocked(typ string) uint8 {
+	i := slices.Index(x.types, typ)
+	if i < 0 {
+		if i = len(x.types); tagRecords+i > math.MaxUint8 {
+			return 0
+		}
+		x.types = append(x.types, typ)
+	}
+	return uint8(tagRecords + i)
+}
+
 // labelLocked labels the event that was added last.
 func (x *logIndex) labelLocked(ev *Event, tag uint8) {
 	if p, ok := ev.Payload.(*RecordSet); ok {
-		i := slices.Index(x.types, p.Type)
-		if i < 0 {
-			if i = len(x.types); tagRecords+i > math.MaxUint8 {
-				return
-			}
-			x.types = append(x.types, p.Type)
+		if tag = x.recordTagLocked(p.Type); tag == 0 {
+			return
 		}
-		tag += uint8(i)
 	}
 	g := x.segments[len(x.segments)-1]
 	n := uint32(len(g.labels) - 1)
 	g.labels[n] = eventLabel{tag: tag, actor: actorHash(actorOf(ev))}
-	if tag == tagMarker || ev.Room.IsZero() {
+	if ev.Room.IsZero() {
 		return
 	}
 	subject := subjectOf(ev)
@@ -156,8 +156,6 @@ func (f *replayFilter) skips(l eventLabel, class NoticeClass, repeated bool) boo
 		return true
 	case l.tag == 0 || l.actor == f.me:
 		return false
-	case l.tag == tagMarker:
-		return f.markers
 	case class == Passing:
 		return !slices.Contains(f.users, l.actor)
 	}

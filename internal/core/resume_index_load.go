@@ -7,48 +7,72 @@ import (
 	"slices"
 )
 
-// load makes the index from the log, as far as it reaches back. After an error it
+// load makes the index from the newest step of the log. After an error it
 // is empty: it reaches back to the store's position.
 //
 // The log does not say in which order events came here. They are listed in order
 // of (stamp, origin), and none is left out that has a later stamp than another:
 // what a post changes by repeating a nonce has a later stamp than the post.
 func (x *logIndex) load() error {
-	to := x.store.Position()
-	from, after, err := x.reach(to)
-	first := uint64(0)
+	first := uint64(1 << 32) // leaves numbers for extend
+	x.mu.RLock()
 	if len(x.segments) > 0 {
-		first = x.next() // numbers never go back
+		first += x.nextLocked() // numbers never go back
 	}
-	loaded := &logIndex{store: x.store, segment: x.segment}
-	if err == nil {
-		loaded.segments = []*indexSegment{newIndexSegment(first, from)}
-		err = loaded.read(from, to, after)
-	}
-	if err != nil {
-		loaded.segments = []*indexSegment{newIndexSegment(first, to)}
-	}
+	x.mu.RUnlock()
+	loaded, err := x.readStep(x.store.Position(), first)
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.segments, x.types = loaded.segments, loaded.types
+	x.segments, x.types, x.markers, x.exhausted = loaded.segments, loaded.types, loaded.markers, false
 	return err
+}
+
+// readStep returns a new index of the last log entries up to a position. After an error it is empty.
+func (x *logIndex) readStep(to Position, first uint64) (*logIndex, error) {
+	x.mu.RLock()
+	budget := x.markers.budget
+	x.mu.RUnlock()
+	empty := func(base Position) *logIndex {
+		return &logIndex{
+			store: x.store, segment: x.segment, segments: []*indexSegment{newIndexSegment(first, base)},
+			markers: markerIndex{lists: map[markerList][]indexedMarker{}, budget: budget},
+		}
+	}
+	from, after, err := x.reach(to)
+	if err == nil {
+		step := empty(from)
+		if err = step.read(from, to, after); err == nil {
+			return step, nil
+		}
+	}
+	return empty(to), err
 }
 
 // read adds the events between two positions that are later than a stamp.
 func (x *logIndex) read(from, to Position, after Stamp) error {
+	var encoded []byte
 	for le, err := range merged(x.store, from, to) {
 		if err != nil {
 			return err
 		}
 		if le.Stamp <= after {
 			x.segments[0].position.raise(le.origin, le.Seq)
+			x.segments[0].marks[0].raise(le.origin, le.Seq)
 			continue
 		}
-		ev := &Event{Origin: le.origin, Seq: le.Seq, Kind: le.Kind, Room: le.Room}
-		if hasDetails(le.Kind) {
-			if ev, err = le.Load(); err != nil {
-				return err
+		var ev *Event
+		switch {
+		case le.Kind == KindRead && le.AppendBinary != nil: // its header is enough
+			if encoded, err = le.AppendBinary(encoded[:0]); err == nil {
+				ev, err = ParseEvent(encoded)
 			}
+		case le.Kind == KindRead || hasDetails(le.Kind):
+			ev, err = le.Load()
+		default:
+			ev = &Event{Origin: le.origin, Seq: le.Seq, Kind: le.Kind, Room: le.Room}
+		}
+		if err != nil {
+			return err
 		}
 		x.add(ev)
 	}
@@ -60,7 +84,7 @@ const (
 	reachOrigins = 1024 // it goes back only in those that have written last
 )
 
-// reach returns where to begin to read the log for an index of full size, and a
+// reach returns where to begin to read the log for a step, which has the entries of two segments, and a
 // stamp: of the later events all are behind that position.
 func (x *logIndex) reach(to Position) (from Position, after Stamp, err error) {
 	type end struct {
@@ -88,7 +112,7 @@ func (x *logIndex) reach(to Position) (from Position, after Stamp, err error) {
 	slices.SortFunc(all, func(a, b end) int { return cmp.Compare(b.stamp, a.stamp) })
 	ends = all[:min(len(all), reachOrigins)]
 	// Of each origin up to a step may turn out to be too old.
-	for want := (indexSegments-1)*x.segment + len(ends)*reachStep; want > 0; {
+	for want := 2*x.segment + len(ends)*reachStep; want > 0; {
 		e := newest()
 		if e == nil {
 			break

@@ -54,7 +54,7 @@ func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
 	id := func(n int) ID { return ID{15: byte(rng.IntN(n))} }
 	served, refused, overtaken := 0, 0, 0
 	for range 60 {
-		x := &logIndex{segment: 1 + rng.IntN(3000), segments: []*indexSegment{newIndexSegment(uint64(rng.IntN(3)), Position{})}}
+		x := &logIndex{segment: 1 + rng.IntN(1500), segments: []*indexSegment{newIndexSegment(uint64(rng.IntN(3)), Position{})}}
 		first := x.segments[0].first
 		m, origins := &modelIndex{}, 1+rng.IntN(4)
 		var position Position
@@ -110,7 +110,7 @@ func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
 			}
 			served++
 			want := m.missed(append(rooms, user), made, from, to)
-			if all != (len(want) <= limit) || !slices.Equal(got, want[:min(limit, len(want))]) {
+			if all != (len(want) <= limit) || !slices.EqualFunc(got, want[:min(limit, len(want))], func(a missedEvent, b indexedEvent) bool { return a.indexedEvent == b }) {
 				t.Fatalf("%d events, all %v; a scan finds %d, the limit is %d", len(got), all, len(want), limit)
 			}
 			late := m.overtaken(rooms, from)

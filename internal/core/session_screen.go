@@ -50,7 +50,7 @@ func (e *Engine) boundReplay(s *Session, r *resumption, now Position) error {
 	}
 	missed, fits, _ := e.recent.missed(s.identity.User, s.start, r.made, r.from, e.Position(), r.maxReplay/frameOverhead+silentEvents, s.replayFilter())
 	for i, sum := 0, 0; fits && i < len(missed); i++ {
-		size, err := e.replayedSize(missed[i])
+		size, err := e.replayedSize(missed[i].indexedEvent)
 		if err != nil {
 			return err
 		}
