@@ -85,7 +85,7 @@ func playCompany(ctx context.Context, cfg company.Config) (company.Report, error
 func openCompany(ctx context.Context, cfg company.Config) (_ *companyRun, err error) {
 	r := &companyRun{Config: cfg, traffic: cfg.Page.Traffic(), Released: cfg.Page == company.PageV040, size: len(cfg.Roster.People) - company.Outsiders,
 		timeout: answerPatience, warmUpTime: warmUpTime, ended: counters{}, rng: rand.New(rand.NewPCG(1, 2)), texts: corpus.New(company.CorpusSeed)}
-	r.report = company.Report{People: r.size, Age: cfg.Roster.Age, VeteranThreads: cfg.Roster.VeteranThreads, Page: cfg.Page, Released: r.Released, Calls: cfg.Calls, Length: cfg.Length}
+	r.report = company.Report{People: r.size, Age: cfg.Roster.Age, VeteranThreads: cfg.Roster.VeteranThreads, Page: cfg.Page, Released: r.Released, Calls: cfg.Calls, Spare: cfg.Spare, Length: cfg.Length}
 	r.ctx, r.cancel = context.WithCancel(ctx)
 	r.fleet = &fleet{cfg: Config{Protocol: webProtocol{}}, start: time.Now(), onEnd: pageEnded}
 	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), loopCount+4)) // see newFleet
@@ -116,7 +116,7 @@ func openCompany(ctx context.Context, cfg company.Config) (_ *companyRun, err er
 func (r *companyRun) addPages() {
 	for i, person := range r.Roster.People {
 		p := &webPage{Person: person, run: r, shard: r.shards[i%len(r.shards)], calls: map[int64]*call{}, owedFrom: never}
-		p.client = &Client{Index: i, State: p, fleet: r.fleet, fd: -1, base: r.nodes[i%len(r.nodes)].URL}
+		p.client = &Client{Index: i, State: p, fleet: r.fleet, fd: -1, base: r.nodes[i%r.Nodes].URL}
 		r.pages, r.clients = append(r.pages, p), append(r.clients, p.client)
 		if i < r.size {
 			p.shard.pages = append(p.shard.pages, p)

@@ -24,9 +24,13 @@ type companyNode struct {
 // startNodes gives the first node a copy of the store. The others start empty, and catch up.
 func (r *companyRun) startNodes() error {
 	var first string
-	for i := range r.Nodes {
+	nodes := r.Nodes
+	if r.Spare {
+		nodes++
+	}
+	for i := range nodes {
 		c := ServerConfig{Binary: r.Binary, TLS: true, Stderr: r.Log, Args: r.NATS}
-		if r.Nodes > 1 && r.NATS == nil {
+		if nodes > 1 && r.NATS == nil {
 			l, err := net.Listen("tcp", "127.0.0.1:0")
 			if err != nil {
 				return err
@@ -51,7 +55,7 @@ func (r *companyRun) awaitIdle() error {
 	interval := max(100*time.Millisecond, r.scaled(3*time.Second))
 	for begun := time.Now(); time.Since(begun) < 5*idleWait; {
 		before := r.nodeCPU()
-		if err := wait(r.ctx, interval, func(float64) {}); err != nil || r.nodeCPU()-before < interval.Seconds()*float64(r.Nodes)/20 {
+		if err := wait(r.ctx, interval, func(float64) {}); err != nil || r.nodeCPU()-before < interval.Seconds()*float64(len(r.nodes))/20 {
 			return err
 		}
 	}
@@ -181,13 +185,17 @@ func (n *companyNode) get(ctx context.Context, path string, read func(io.Reader)
 	return read(response.Body)
 }
 
-// profile saves the first node's CPU profile of the coming time, and then its heap profile.
+// profile saves the CPU profile of the coming time, and then the heap profile: of the spare node, or else the first.
 func (r *companyRun) profile(phase string, d time.Duration) error {
 	if r.Profiles == "" {
 		return nil
 	}
+	node := r.nodes[0]
+	if r.Spare {
+		node = r.nodes[r.Nodes]
+	}
 	save := func(kind, path string) error {
-		return r.nodes[0].get(r.ctx, "/debug/pprof/"+path, func(body io.Reader) error {
+		return node.get(r.ctx, "/debug/pprof/"+path, func(body io.Reader) error {
 			return saveFile(filepath.Join(r.Profiles, phase+"."+kind+".pprof"), body)
 		})
 	}

@@ -42,6 +42,7 @@ func companyCommand() *cli.Command {
 			&cli.IntFlag{Name: "http-connections", Usage: "all pages together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
 			&cli.StringFlag{Name: "binary", Usage: "the `FILE` of klatch to measure", DefaultText: "this one"},
 			&cli.IntFlag{Name: "nodes", Usage: "spread the pages over `N` nodes", Value: 1},
+			&cli.BoolFlag{Name: "spare-node", Usage: "add a node without clients, which --profiles then covers: its CPU is the work that more nodes cannot divide"},
 			&cli.StringFlag{Name: "nats", Usage: "`URL` of NATS servers without a stream of klatch, for stateless nodes"},
 			&cli.StringFlag{Name: "files-bucket", Usage: "`URL` of an empty bucket, for --nats"},
 			&cli.StringFlag{Name: "profiles", Usage: "write the first node's CPU and heap profile of each phase to `DIR`"},
@@ -149,7 +150,7 @@ func tryCompany(ctx context.Context, c *cli.Context, people, connections int) (o
 		defer os.RemoveAll(stores)
 	}
 	cfg := company.Config{
-		Binary: cmp.Or(c.String("binary"), self), Nodes: c.Int("nodes"), Page: companyPage(c),
+		Binary: cmp.Or(c.String("binary"), self), Nodes: c.Int("nodes"), Spare: c.Bool("spare-node"), Page: companyPage(c),
 		Phases: strings.Split(c.String("phases"), ","), Length: c.Float64("length"), Calls: c.Int("calls"),
 		IdleHTTP: cmp.Or(c.Int("http-connections"), connections-people), Profiles: c.String("profiles"), Log: log,
 		Progress: func(phase string) { fmt.Fprintf(c.App.ErrWriter, "%d people: %s\n", people, phase) },

@@ -15,6 +15,7 @@ type Config struct {
 	Store  string // a seeded data directory, which stays unchanged
 	Roster *Roster
 	Nodes  int
+	Spare  bool     // one more node, which has no clients
 	NATS   []string // the flags that make nodes stateless; without them, several nodes use gossip
 	Page   Page
 	Calls  int      // in progress, one of them in the Hall

@@ -17,6 +17,7 @@ type Report struct {
 	Page     Page     `json:"page"`
 	Released bool     `json:"released_page"` // Page is PageV040
 	Calls    int      `json:"calls,omitempty"`
+	Spare    bool     `json:"spare_node,omitempty"` // the last node had no clients
 	Length   float64  `json:"length"`
 	Phases   []Phase  `json:"phases"`
 	Misses   []string `json:"misses"`
@@ -160,6 +161,9 @@ func (r *Report) WriteTable(out io.Writer) error {
 		}
 		if p.Back > 0 {
 			fmt.Fprintf(w, "all back after %.1f s\n", p.Back)
+		}
+		if r.Spare {
+			fmt.Fprintf(w, "the node without clients used %.1f %% of a core\n", 100*p.NodeCPU[len(p.NodeCPU)-1]/p.Seconds)
 		}
 		if p.Unfinished {
 			fmt.Fprintln(w, "the erasure had not finished")
