@@ -34,7 +34,7 @@ type Cluster struct {
 	transport *transport
 	tail      tail
 	concern   *writeConcern
-	relays    peering.RelayLimit
+	relays    *peering.Relayer
 	reports   *engine.Limiter[string] // of repeated log lines
 
 	// Fixed after Start.
@@ -56,14 +56,14 @@ type Cluster struct {
 	gossiping chan struct{}  // closed when list is set
 	wg        sync.WaitGroup // every goroutine; call Add under mu, and never after closing is set
 
-	dropped, snapshotsTaken atomic.Uint64
-	sessions                atomic.Int64                 // on this node, updated every second
-	writer                  atomic.Uint64                // the origin of this node's events: origin, or the one that it took since
-	unconfirmed             atomic.Bool                  // nobody knows how far this node's events go, and it has no new origin yet
-	joining                 atomic.Bool                  // the node started empty, and lacks the cluster's data (join.go)
-	starting                atomic.Bool                  // the node expects members, and has not caught up (catchup.go)
-	startRefusal            atomic.Pointer[keptRefusal]  // see Refusal
-	stale                   atomic.Pointer[engine.Error] // why the node leaves its clients to a peer; nil: it does not (readiness.go)
+	snapshotsTaken atomic.Uint64
+	sessions       atomic.Int64                 // on this node, updated every second
+	writer         atomic.Uint64                // the origin of this node's events: origin, or the one that it took since
+	unconfirmed    atomic.Bool                  // nobody knows how far this node's events go, and it has no new origin yet
+	joining        atomic.Bool                  // the node started empty, and lacks the cluster's data (join.go)
+	starting       atomic.Bool                  // the node expects members, and has not caught up (catchup.go)
+	startRefusal   atomic.Pointer[keptRefusal]  // see Refusal
+	stale          atomic.Pointer[engine.Error] // why the node leaves its clients to a peer; nil: it does not (readiness.go)
 
 	mu               sync.Mutex         // taken before link.mu; never held during a call of memberlist, the store or the engine that may wait
 	runs             map[string]*member // by name: each run of a node that gossip reports as alive
@@ -103,11 +103,12 @@ func New(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: cfg.Logger, store: cfg.Store, origin: cfg.Store.Origin(), boot: boot(cfg.Now().UnixMilli()),
-		concern: newWriteConcern(cfg.Concern), relays: peering.NewRelayLimit(), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+		concern: newWriteConcern(cfg.Concern), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		replanNow: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 		runs: map[string]*member{}, members: map[engine.Origin]*member{}, drained: map[engine.Origin]bool{}, problems: map[engine.Origin]string{}, open: map[*link]struct{}{}, links: map[engine.Origin]*link{}, unlinkedSince: map[engine.Origin]time.Time{},
 		streams: map[engine.Origin]*source{}, adopted: lineage{}, older: map[engine.Origin]bool{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),
 	}
+	c.relays = peering.NewRelayer(c.sendNotices)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	if err := c.loadRoster(); err != nil {
 		return nil, err

@@ -76,7 +76,7 @@
 // floor from time to time, and positions name only what has changed since (floor.go).
 //
 // Each node reports the presence of the users on its own sessions: all of them when a link
-// begins, then changes once a second (presence.go).
+// begins, then changes once a second (presence.go). Read markers and typing travel in bundles (peering.Relayer).
 //
 // The status of a node lists the log consumers that it can run, from which each node works out their
 // owners (consumers.go).

@@ -22,6 +22,7 @@ func (c *Cluster) lacksOwnLocked() bool {
 
 // Published implements engine.Peers.
 func (c *Cluster) Published(events []*engine.Event) {
+	c.relays.Published(events)
 	c.tail.add(events)
 	for _, l := range c.allLinks() {
 		if len(l.apply) > 0 {

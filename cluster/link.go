@@ -37,7 +37,7 @@ var (
 type link struct {
 	// Fixed once the link is up.
 	cluster       *Cluster
-	net           net.Conn
+	net           *batchConn
 	raw           *meteredConn  // below net. Closing through TLS could wait for a peer that does not read
 	to            engine.Origin // the node that this one dialled; zero if the peer dialled
 	ws            *gws.Conn
@@ -96,7 +96,7 @@ type linkCounters struct {
 // newLink returns a link on a connection that this node dialled to a node, or accepted from
 // an unknown one (to is zero).
 func newLink(c *Cluster, conn net.Conn, to engine.Origin) *link {
-	l := &link{cluster: c, net: conn, to: to, wake: make(chan struct{}, 1), done: make(chan struct{}), apply: make(chan struct{}, applying)}
+	l := &link{cluster: c, net: &batchConn{Conn: conn}, to: to, wake: make(chan struct{}, 1), done: make(chan struct{}), apply: make(chan struct{}, applying)}
 	l.snd.wants = map[engine.Origin]uint64{}
 	l.out.users = map[engine.ID]engine.Status{}
 	l.raw = conn.(*tls.Conn).NetConn().(*meteredConn)

@@ -46,17 +46,20 @@ func (l *link) queueStatus() {
 	l.nudge()
 }
 
-// relay queues a notice, and reports whether there was room.
-func (l *link) relay(frame []byte) bool {
+// relay queues notices, and returns how many found no room.
+func (l *link) relay(frames [][]byte) (dropped uint64) {
 	l.mu.Lock()
-	ok := l.out.relayBytes+len(frame) <= relayBytes
-	if ok {
+	for _, frame := range frames {
+		if l.out.relayBytes+len(frame) > relayBytes {
+			dropped++
+			continue
+		}
 		l.out.relays = append(l.out.relays, frame)
 		l.out.relayBytes += len(frame)
 	}
 	l.mu.Unlock()
 	l.nudge()
-	return ok
+	return dropped
 }
 
 // write sends everything that is queued or requested, until the link ends.
@@ -92,14 +95,27 @@ func (l *link) writeOnce() (more bool) {
 	if users != nil {
 		frames = append(frames, users)
 	}
+	if len(frames) > 0 && !l.writeTogether(frames) {
+		return false
+	}
+	events := l.writeEvents()
+	piece := l.writeChunk()
+	return events || piece
+}
+
+// writeTogether sends small frames with one write.
+func (l *link) writeTogether(frames [][]byte) bool {
+	l.net.hold()
 	for _, f := range frames {
 		if !l.writeFrame(f) {
 			return false
 		}
 	}
-	events := l.writeEvents()
-	piece := l.writeChunk()
-	return events || piece
+	err := l.net.flush()
+	if err != nil {
+		l.fail(err)
+	}
+	return err == nil
 }
 
 func (l *link) ended() bool {

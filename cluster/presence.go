@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
@@ -22,8 +23,9 @@ func (c *Cluster) Present(changes []engine.Presence) {
 		for _, p := range changes {
 			l.out.users[p.User] = p.Status
 		}
+		l.out.usersDue = true // the engine has collected them for a second
 		l.mu.Unlock()
-		// The next tick sends them, so that changes share frames.
+		l.nudge()
 	}
 }
 
@@ -74,23 +76,20 @@ func (l *link) presence(body []byte) error {
 
 // Relay implements engine.Peers.
 func (c *Cluster) Relay(notice any) {
-	r, ok := peering.RelayOf(notice)
-	if !ok {
-		return
+	c.mu.Lock()
+	linked := len(c.links) > 0
+	c.mu.Unlock()
+	if linked {
+		c.relays.Relay(notice, c.engine.Newest())
 	}
-	frame := encodeFrame(frameRelay, r)
-	links := c.allLinks()
-	if len(links) == 0 {
-		return
+}
+
+func (c *Cluster) sendNotices(notices ...[]byte) {
+	for i, n := range notices {
+		notices[i] = slices.Insert(n, 0, byte(frameRelay))
 	}
-	if !c.relays.Allow(r, len(frame)) {
-		c.dropped.Add(1)
-		return
-	}
-	for _, l := range links {
-		if !l.relay(frame) {
-			c.dropped.Add(1)
-		}
+	for _, l := range c.allLinks() {
+		c.relays.Dropped.Add(l.relay(notices))
 	}
 }
 

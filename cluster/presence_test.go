@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -132,6 +133,32 @@ func TestPresenceOverNodes(t *testing.T) {
 	b.Stop()
 	eventually(t, "bob is gone with his node", func() bool { return status(a, bob) == engine.Offline })
 	eventually(t, "ann is told", func() bool { return ear.heard(`"presence"`, bob.User.String(), `"offline"`) != "" })
+}
+
+// A client may type on one node and post through another, so only the receiver can tell which came first.
+func TestTypingDoesNotFollowItsPost(t *testing.T) {
+	t.Parallel()
+	a := openNode(t, vfs.NewMem(), engine.DurableOne)
+	ann, bob := a.AddUser("ann"), a.AddUser("bob")
+	room := a.AddRoom("hall", ann)
+	_, _, err := a.Join(t.Context(), bob, room)
+	must(t, err)
+	s, ear := a.connect(ann)
+	defer s.Close()
+	shown := func(after engine.Stamp) bool {
+		must(t, peering.Deliver(a.Engine, peering.Append(nil, peering.Relay{Type: "typing", Room: room, User: bob.User, After: after})))
+		return ear.heard(`"typing"`) != ""
+	}
+	before := a.Newest()
+	a.post(bob, room, "done")
+	if shown(before) {
+		t.Fatal("typing was shown after its post")
+	}
+	before = a.Newest()
+	a.post(ann, room, "somebody else")
+	if !shown(before) {
+		t.Error("typing after the post was dropped")
+	}
 }
 
 // TestI6Relays: what is not stored is dropped past its bound, and posts go on.

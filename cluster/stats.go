@@ -169,7 +169,7 @@ func (c *Cluster) suspects() map[string]bool {
 
 // Stats returns the counters.
 func (c *Cluster) Stats() Stats {
-	s := Stats{Members: map[State]int{}, Dropped: c.dropped.Load(), Seeded: c.snapshotsTaken.Load(), Refusals: c.transport.refusals()}
+	s := Stats{Members: map[State]int{}, Dropped: c.relays.Dropped.Load(), Seeded: c.snapshotsTaken.Load(), Refusals: c.transport.refusals()}
 	for _, m := range c.Members() {
 		s.Members[m.State]++
 		if m.Problem != "" && m.State != StateSelf {

@@ -2508,6 +2508,6 @@ components:
         details: {type: boolean, description: 'Adds linked messages and new names in large rooms, and the new names of users'}
         members: {type: array, description: 'Rooms, for the presence and profiles of their members; above 250 members, for the number online', items: {type: string}, maxItems: 8}
         rooms: {type: array, description: 'For their typing, and their totals each second', items: {type: string}, maxItems: 8}
-        slow_counts: {type: boolean, description: 'A node with 1,000 sessions or more then sends the number online every ten seconds at most'}
+        slow_counts: {type: boolean, description: 'A node with 1,000 sessions or more then sends the number online every three seconds at most'}
         users: {type: array, description: For their presence and profiles, items: {type: string}, maxItems: 200}
 # end generated

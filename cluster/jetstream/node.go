@@ -44,7 +44,7 @@ type Node struct {
 	empty   bool          // the store has no events but one key
 	begun   time.Time
 	tunnels *cluster.Tunnels
-	relays  peering.RelayLimit
+	relays  *peering.Relayer
 	reports *engine.Limiter[string] // of repeated log lines
 	notices chan []byte
 
@@ -67,7 +67,7 @@ type Node struct {
 	maxPayload atomic.Int64                 // of one message, less headerBytes
 	refusal    atomic.Pointer[engine.Error] // why the node answers no clients; nil: it does
 
-	dropped, installed, fetchedEvents atomic.Uint64
+	installed, fetchedEvents atomic.Uint64
 
 	mu      sync.Mutex    // never held during I/O, or a call of the engine that may wait
 	changed chan struct{} // closed by the next update; nil if nobody waits
@@ -156,11 +156,12 @@ func New(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, log: cfg.Logger, store: cfg.Store, id: id, prefix: "klatch." + cfg.Stream + ".", begun: time.Now(),
 		process: newOrigin(), empty: have.Behind(engine.Position{}) <= 1,
-		relays: peering.NewRelayLimit(), notices: make(chan []byte, noticeQueue),
+		notices:     make(chan []byte, noticeQueue),
 		reports:     engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		wakeShipper: newSignal(), wakeFollower: newSignal(), wakeKeeper: newSignal(), wakeBarrier: newSignal(), wakeStatus: newSignal(), wakeFloors: newSignal(),
 		memberState: memberState{peers: map[engine.Origin]*peer{}, users: map[engine.ID]engine.Status{}},
 	}
+	n.relays = peering.NewRelayer(n.queueNotices)
 	n.offline = errors.New("not connected to NATS yet")
 	n.refusal.Store(errCatchingUp)
 	if err := n.loadPlace(); err != nil {

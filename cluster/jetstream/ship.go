@@ -15,7 +15,10 @@ import (
 
 // Published implements engine.Peers. The shipper reads the log instead of these events, which leave out
 // other origins, such as that of a restored room.
-func (n *Node) Published([]*engine.Event) { n.wakeShipper.send() }
+func (n *Node) Published(events []*engine.Event) {
+	n.relays.Published(events)
+	n.wakeShipper.send()
+}
 
 // ship publishes the events that the stream lacks. One message is in flight, so the stream has each
 // origin's events in order, and writes that arrive meanwhile share the next one.

@@ -67,7 +67,7 @@ func (n *Node) problemLocked() string {
 func (n *Node) Stats() cluster.Stats {
 	s := n.tunnels.Stats()
 	s.Members, s.Concern, s.Writers = map[cluster.State]int{}, engine.DurableMajority, countOrigins(n.store.Position())
-	s.Dropped, s.Seeded = n.dropped.Load(), n.installed.Load()
+	s.Dropped, s.Seeded = n.relays.Dropped.Load(), n.installed.Load()
 	for _, m := range n.Members() {
 		s.Members[m.State]++
 	}

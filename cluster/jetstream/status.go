@@ -18,7 +18,7 @@ func (n *Node) announce(ctx context.Context) {
 			select {
 			case notice := <-n.notices:
 				if n.conn.Publish(n.prefix+subjectNotice+n.Node(), notice) != nil {
-					n.dropped.Add(1)
+					n.relays.Dropped.Add(1)
 				}
 			case <-ctx.Done():
 				return
@@ -79,20 +79,26 @@ func (n *Node) Present(changes []engine.Presence) {
 	for _, p := range changes {
 		n.users[p.User] = p.Status
 	}
+	n.wakeStatus.send() // the engine has collected them for a second
 }
 
 // Relay implements engine.Peers.
 func (n *Node) Relay(notice any) {
-	r, ok := peering.RelayOf(notice)
-	if !ok {
-		return
+	n.mu.Lock()
+	e := n.engine
+	n.mu.Unlock()
+	if e != nil {
+		n.relays.Relay(notice, e.Newest())
 	}
-	if b := peering.Append(nil, r); n.relays.Allow(r, len(b)) {
+}
+
+// queueNotices passes notices to announce. The library writes what is published in a row together.
+func (n *Node) queueNotices(notices ...[]byte) {
+	for _, b := range notices {
 		select {
 		case n.notices <- b:
-			return
 		default:
+			n.relays.Dropped.Add(1)
 		}
 	}
-	n.dropped.Add(1)
 }

@@ -13,7 +13,7 @@ type watchList struct {
 	Members []string `json:"members,omitempty" schema:"maxItems=8"` // rooms, for the presence and profiles of their members; above 250 members, for the number online
 	Users   []string `json:"users,omitempty" schema:"maxItems=200"` // for their presence and profiles
 
-	SlowCounts bool `json:"slow_counts,omitempty"` // a node with 1,000 sessions or more then sends the number online every ten seconds at most
+	SlowCounts bool `json:"slow_counts,omitempty"` // a node with 1,000 sessions or more then sends the number online every three seconds at most
 	Details    bool `json:"details,omitempty"`     // adds linked messages and new names in large rooms, and the new names of users
 }
 

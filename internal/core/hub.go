@@ -31,6 +31,7 @@ type hub struct {
 	deliveries atomic.Uint64
 
 	deliveryTime *histogram.Histogram // seconds
+	recentPosts  recentPosts
 
 	statusMu sync.RWMutex  // writers hold mu too; lists of members must not compete with the committer for that
 	statuses map[ID]Status // of the users who have sessions

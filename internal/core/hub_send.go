@@ -66,6 +66,7 @@ type revocation struct {
 
 // publish is called by the committer alone, in commit order.
 func (h *hub) publish(events []committed, pos Position) {
+	h.recentPosts.note(events)
 	if h.bulk(events) && h.skip(pos) {
 		return
 	}

@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -13,11 +14,11 @@ const (
 )
 
 // typing sends a typing notice to the sessions of other users in its room, within typingWait.
-func (h *hub) typing(n *TypingNotice, direct bool) {
+func (h *hub) typing(n *TypingNotice, direct bool, after Stamp) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	r := h.rooms[n.Room]
-	if r == nil || slices.ContainsFunc(r.typing, func(t *TypingNotice) bool { return t.User == n.User }) {
+	if r == nil || after != 0 && h.recentPosts.has(n, after) || slices.ContainsFunc(r.typing, func(t *TypingNotice) bool { return t.User == n.User }) {
 		return
 	}
 	r.typing, r.direct = append(r.typing, n), direct
@@ -51,4 +52,38 @@ func (h *hub) flushTypingLocked(r *room) {
 		}
 	}
 	r.typing, r.typingTimer = nil, nil
+}
+
+// recentPosts remembers who has just posted where. Typing waits on its node for a bundle, while the post
+// leaves at once, and perhaps through another node.
+type recentPosts struct {
+	mu    sync.Mutex // taken after hub.mu
+	next  int
+	posts [1024]struct {
+		stamp      Stamp
+		room, user ID
+	}
+}
+
+// note must precede the publishing of the events.
+func (r *recentPosts) note(events []committed) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, ev := range events {
+		if p := &r.posts[r.next]; ev.Kind == KindPosted {
+			p.stamp, p.room, p.user = ev.Stamp, ev.Room, ev.User
+			r.next = (r.next + 1) % len(r.posts)
+		}
+	}
+}
+
+func (r *recentPosts) has(n *TypingNotice, after Stamp) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i := range r.posts {
+		if p := &r.posts[i]; p.stamp > after && p.user == n.User && p.room == n.Room {
+			return true
+		}
+	}
+	return false
 }

@@ -282,16 +282,16 @@ func TestSlowCounts(t *testing.T) {
 	for range core.DelayCrowd {
 		h.connect(other, "")
 	}
-	for _, who := range h.people[1:11] {
+	for _, who := range h.people[1:4] {
 		h.connect(who, "")
 		second()
 		fast.expect("presence")
 	}
 	slow.expect("presence")
-	for range 20 {
+	for range 2 {
 		second()
 	}
-	slow.expect("presence", `"online":11}`)
+	slow.expect("presence", `"online":4}`)
 	fast.expect("")
 }
 

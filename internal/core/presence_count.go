@@ -15,7 +15,7 @@ const (
 // Among thousands of members somebody connects every second, so their count would be a write each second to
 // everybody who has the room open. On a node with delayCrowd sessions, those with Watch.SlowCounts
 // receive it only once in so many runs.
-const slowCountRuns = 10
+const slowCountRuns = 3
 
 // onlineCounter keeps the set of each large room's online members, from its first listener until its last
 // session on this node ends. It fills the set once, from the room's members or from everybody online, whichever

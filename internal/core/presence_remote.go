@@ -57,8 +57,7 @@ func (e *Engine) Presences() []Presence {
 func (e *Engine) PeerNotice(notice any) {
 	switch n := notice.(type) {
 	case *TypingNotice:
-		r, _ := e.store.Room(n.Room) // an unknown room has no sessions
-		e.tellTyping(n, r)
+		e.PeerTyping(n, 0)
 	case *SignalNotice:
 		if !n.Room.IsZero() {
 			e.hub.signal(n)
@@ -70,6 +69,13 @@ func (e *Engine) PeerNotice(notice any) {
 	case *StreamSync:
 		e.streams.peerSync(n)
 	}
+}
+
+// PeerTyping is PeerNotice for typing that began after the event with a stamp, which is zero if unknown.
+// It drops typing that the user's post has overtaken.
+func (e *Engine) PeerTyping(n *TypingNotice, after Stamp) {
+	r, _ := e.store.Room(n.Room) // an unknown room has no sessions
+	e.tellTyping(n, r, after)
 }
 
 // relay sends a notice that is not an event to the peers.

@@ -16,16 +16,16 @@ func (s *Session) Typing(room ID) error {
 	if err != nil {
 		return err
 	}
-	e.tellTyping(n, r)
+	e.tellTyping(n, r, 0)
 	e.relay(n)
 	return nil
 }
 
-func (e *Engine) tellTyping(n *TypingNotice, r Room) {
+func (e *Engine) tellTyping(n *TypingNotice, r Room, after Stamp) {
 	if r.Members > PresenceLimit {
 		e.presence.typingIn(n.Room, n.User)
 	} else {
-		e.hub.typing(n, r.Direct)
+		e.hub.typing(n, r.Direct, after)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Relay carries one notice that is not stored.
@@ -23,6 +24,8 @@ type Relay struct {
 	Appended  bool   `cbor:"10,keyasint,omitempty"`
 	Want      bool   `cbor:"11,keyasint,omitempty"`
 	Abandoned bool   `cbor:"12,keyasint,omitempty"`
+
+	After engine.Stamp `cbor:"13,keyasint,omitempty"` // of typing: the sender's newest event when the user typed
 }
 
 // RelayOf converts the argument of Peers.Relay.
@@ -48,7 +51,7 @@ func Deliver(e *engine.Engine, b []byte) error {
 	}
 	switch r.Type {
 	case "typing":
-		e.PeerNotice(&engine.TypingNotice{Type: r.Type, Room: r.Room, User: r.User})
+		(*core.Engine)(e).PeerTyping(&engine.TypingNotice{Type: r.Type, Room: r.Room, User: r.User}, r.After)
 	case "signal", "interaction":
 		e.PeerNotice(&engine.SignalNotice{Type: r.Type, Room: r.Room, User: r.User, Name: r.Name, Data: r.Data})
 	case "read":

@@ -3625,7 +3625,7 @@ export interface WatchList {
   members?: string[];
   /** For their typing, and their totals each second */
   rooms?: string[];
-  /** A node with 1,000 sessions or more then sends the number online every ten seconds at most */
+  /** A node with 1,000 sessions or more then sends the number online every three seconds at most */
   slow_counts?: boolean;
   /** For their presence and profiles */
   users?: string[];
