@@ -79,6 +79,23 @@ func TestNATSCutOff(t *testing.T) {
 	}
 }
 
+// A node that is cut off before it has heard any other finds them through the bucket.
+func TestNATSCutOffWithoutPeers(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t, "waits for the timeouts of NATS")
+	s := newNATSSite(t)
+	direct := s.url
+	link, cut := silentLink(t, strings.TrimPrefix(s.url, "nats://"))
+	s.url = "nats://" + link
+	isolated := s.start("")
+	cut.Lock()
+	defer cut.Unlock()
+	s.url = direct
+	s.start("")
+	await(t, "the node is not ready", func() bool { return !isolated.ready() })
+	isolated.awaitRefusal("cut off from NATS")
+}
+
 // TestNATSInboxIsPrivate: another user of the account, who may read the default inboxes, receives nothing of the chat.
 func TestNATSInboxIsPrivate(t *testing.T) {
 	t.Parallel()

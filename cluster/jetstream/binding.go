@@ -39,6 +39,7 @@ type binding struct {
 	Mark     mark        `json:"mark"`
 	Renewed  engine.Time `json:"renewed"`
 	Released bool        `json:"released,omitempty"`
+	Nodes    recentNodes `json:"nodes,omitempty"`
 	// At a takeover, the previous stream may have had writes between LostFrom and LostTo that this one lacks.
 	TakenOver engine.Time `json:"taken_over,omitzero"`
 	LostFrom  engine.Time `json:"lost_from,omitzero"`
@@ -93,6 +94,7 @@ func (n *Node) writeBinding(ctx context.Context, b binding, released bool) (bind
 		b.Mark = read
 	}
 	b.Renewed, b.Released = engine.Time(n.cfg.Now().UnixMilli()), released
+	b.Nodes = b.Nodes.with(n.id, n.Addr())
 	text, err := json.Marshal(b)
 	if err != nil {
 		return b, err
@@ -266,7 +268,7 @@ func (n *Node) keepBinding(ctx context.Context) {
 	var last binding
 	for ; ctx.Err() == nil; pause(ctx, cmp.Or(n.cfg.renewEvery, renewEvery)) {
 		b, err := n.checkBinding(ctx)
-		if err == nil && (b == last || b.Released || last.ID == "") {
+		if err == nil && (b == last || b.Released || last.ID == "" || b.Nodes.addresses()[n.id] == "") {
 			if time.Since(time.Unix(0, n.state().read.Time)) > lease { // a backup of an idle stream has its last message
 				limited, cancel := context.WithTimeout(ctx, requestTimeout)
 				n.Latest(limited)

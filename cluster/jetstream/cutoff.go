@@ -5,9 +5,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"net/http"
-	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -16,6 +15,8 @@ import (
 
 // A node without the stream cannot tell from NATS whether the others still write. It asks them through
 // tunnels. If one does, this node's data is out of date, and it must not serve (I11).
+// It may never have heard them, because it was cut off at its start, or before theirs. So nodes also leave
+// their addresses in the bucket's binding.
 
 // StatusPath is where the server on a node's Listener must have its Handler.
 const StatusPath = "/cluster/stream"
@@ -62,15 +63,31 @@ func (n *Node) watchCutOff(ctx context.Context) {
 
 func (n *Node) anyPeerWrites(ctx context.Context) bool {
 	n.mu.Lock()
-	nodes := slices.Collect(maps.Keys(n.peers))
+	b, lonely := n.held, len(n.peers) == 0
+	n.mu.Unlock()
+	if lonely { // otherwise keepBinding reads it often enough
+		brief, cancel := context.WithTimeout(ctx, requestTimeout/2)
+		if newer, _ := readBinding(brief, n.cfg.Objects); newer.ID == b.ID {
+			b = newer
+		}
+		cancel()
+	}
+	nodes := b.Nodes.addresses()
+	n.mu.Lock()
+	for node, p := range n.peers {
+		if nodes[node] = p.Address; p.Left || p.incompatible != nil {
+			delete(nodes, node)
+		}
+	}
+	delete(nodes, n.id)
 	n.mu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var found atomic.Bool
 	var asking sync.WaitGroup
-	for _, node := range nodes {
+	for node, address := range nodes {
 		asking.Go(func() {
-			if n.peerWrites(ctx, node) {
+			if n.peerWrites(ctx, node, address) {
 				found.Store(true)
 				cancel()
 			}
@@ -80,8 +97,8 @@ func (n *Node) anyPeerWrites(ctx context.Context) bool {
 	return found.Load()
 }
 
-func (n *Node) peerWrites(ctx context.Context, node engine.Origin) bool {
-	conn, err := n.Dial(ctx, node)
+func (n *Node) peerWrites(ctx context.Context, node engine.Origin, address string) bool {
+	conn, err := n.tunnels.Dial(ctx, node, address)
 	if err != nil {
 		return false
 	}
@@ -92,4 +109,32 @@ func (n *Node) peerWrites(ctx context.Context, node engine.Origin) bool {
 	}
 	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusNoContent
+}
+
+// recentNodes lists the nodes that last wrote the binding, as ID@ADDRESS with spaces between. It is a string
+// so that bindings can be compared.
+type recentNodes string
+
+const maxRecentNodes = 16
+
+// with puts a node first, in place of any that had its ID or its address.
+func (r recentNodes) with(node engine.Origin, address string) recentNodes {
+	all := []string{node.String() + "@" + address}
+	for entry := range strings.FieldsSeq(string(r)) {
+		if id, at, _ := strings.Cut(entry, "@"); id != node.String() && at != address && len(all) < maxRecentNodes {
+			all = append(all, entry)
+		}
+	}
+	return recentNodes(strings.Join(all, " "))
+}
+
+func (r recentNodes) addresses() map[engine.Origin]string {
+	all := map[engine.Origin]string{}
+	for entry := range strings.FieldsSeq(string(r)) {
+		id, address, _ := strings.Cut(entry, "@")
+		if node, err := engine.ParseOrigin(id); err == nil && len(all) < maxRecentNodes {
+			all[node] = address
+		}
+	}
+	return all
 }
