@@ -16,7 +16,7 @@ func clusterCommand() *cli.Command {
 		Usage:       "show and change the members of a cluster",
 		UsageText:   "klatch cluster COMMAND [flags]",
 		Description: "Connects to the node that runs in --data, through a socket in that directory.\n\nExample:\n   klatch cluster members --data /var/lib/klatch",
-		Subcommands: []*cli.Command{membersCommand(), leaveCommand(), recoverCommand(), keyCommand(), conflictsCommand(), lbCommand()},
+		Subcommands: []*cli.Command{membersCommand(), leaveCommand(), recoverCommand(), serveAloneCommand(), keyCommand(), conflictsCommand(), lbCommand()},
 		Action:      terminal.NoSuchSubcommand,
 	}
 }

@@ -129,7 +129,7 @@ func (l *link) reachedLocked(mine engine.Position, now time.Time) bool {
 // checkCaughtUpLocked ends the start, permanently, once the node is not known to be behind. It reports
 // whether it did.
 func (c *Cluster) checkCaughtUpLocked(mine engine.Position, now time.Time) bool {
-	if c.caughtUp || !c.started || c.joining.Load() || c.snapshotTransfer != nil {
+	if c.caughtUp || !c.started || c.joining.Load() || c.snapshotTransfer != nil || c.awaitsSurvivorLocked() {
 		return false
 	}
 	for _, l := range c.links {
@@ -186,6 +186,9 @@ func (c *Cluster) progressLocked() *engine.Error {
 	if nodes := c.awaitedLocked(mine); len(nodes) > 0 {
 		return unavailable(fmt.Sprintf("this node lacks %d events, and has no link to the nodes that have them (%s): use another node. "+
 			"Its operator must start them or, if they will never return, accept the loss with klatch cluster leave --node ID", c.catchUp.known().Behind(mine), strings.Join(nodes, ", ")))
+	}
+	if len(c.survivors) > 0 {
+		return c.absenceErrorLocked()
 	}
 	return errCatchingUp
 }

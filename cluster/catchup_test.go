@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/memberlist"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
@@ -180,13 +181,18 @@ func TestSlowSnapshotIsGivenUp(t *testing.T) {
 
 func TestOlderMembers(t *testing.T) {
 	t.Parallel()
-	n := openNode(t, vfs.NewMem(), engine.DurableOne)
+	n := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Level = 500 })
 	for i, peer := range []struct {
 		hello
 		older bool
 	}{
 		{hello{Version: "7221f90"}, true},
-		{hello{Version: "b0c9ff5f"}, false},
+		{hello{Version: "b0c9ff5f"}, true},
+		{hello{Version: "8188ec70", Formats: peering.Formats{Level: 1}}, true},
+		{hello{Version: "v0.10.0", Formats: n.cluster.formats()}, true},
+		{hello{Version: "v1.0.0-3-gabcdef0", Formats: n.cluster.formats()}, false},
+		{hello{Version: "v0.0.0-20270101000000-abcdef012345", Formats: n.cluster.formats()}, false},
+		{hello{Version: "abcdef0", Formats: peering.Formats{Level: 501}}, false},
 		{hello{Version: "(devel)", Formats: n.cluster.formats()}, false},
 	} {
 		h, id := peer.hello, engine.Origin(i+1)

@@ -49,6 +49,8 @@ type Cluster struct {
 	origins   atomic.Int64 // that have ever written, at the last look
 	unapplied repeated
 
+	lastContact contact // as saved; guarded by saving
+
 	ctx       context.Context // ends with Close
 	cancel    context.CancelFunc
 	replanNow chan struct{}
@@ -80,6 +82,8 @@ type Cluster struct {
 	adopted          lineage         // origins of this cluster that the log and the roster may lack
 	verifying        map[string]bool // addresses of unknown nodes that are being probed
 	onlySelf         bool            // the last search found this node at every address
+	joinFails        bool            // the last attempt to reach --join and the missing members has failed
+	survivors        []engine.Origin // the node waits for one of them (absence.go); replaced, never changed
 	restoreFirst     bool            // it found only empty nodes, and one of them has a backup
 	recoverTo        engine.Position // what a stale node must have to serve again
 	catchUp          catchUp
@@ -119,9 +123,13 @@ func New(cfg Config) (*Cluster, error) {
 	if err := c.loadCatchUp(); err != nil {
 		return nil, fmt.Errorf("read which events the node lacks: %w", err)
 	}
+	if err := c.loadContact(); err != nil {
+		return nil, fmt.Errorf("read when the node last ran: %w", err)
+	}
 	if c.rewind.mark, err = rewindmark.Get(c.store); err != nil {
 		return nil, fmt.Errorf("read whether the node was restored to an earlier time: %w", err)
 	}
+	c.joinFails = len(cfg.Join) > 0 && !c.joining.Load() // until the first attempt has ended
 	c.starting.Store(c.expectsMembers())
 	if !c.writable() && c.expectsMembers() {
 		c.stale.Store(errFull)
@@ -269,7 +277,7 @@ func (c *Cluster) hello(to engine.Origin) []byte {
 }
 
 func (c *Cluster) formats() peering.Formats {
-	return peering.FormatsOf(c.cfg.Format, c.cfg.NewestFormat)
+	return peering.FormatsOf(c.cfg.Format, c.cfg.NewestFormat, c.cfg.Level)
 }
 
 // Erase drops the events that links read from memory, so that peers receive them as the store has them
@@ -297,7 +305,7 @@ func (c *Cluster) link(l *link, records []memberRecord) error {
 	}
 	c.links[l.peer] = l
 	c.verifyStartLocked(l)
-	older := l.formats.Older(l.version)
+	older := l.formats.Older(l.version, c.formats(), c.cfg.Version)
 	if older && !c.older[l.peer] {
 		peering.WarnOlder(c.log, l.peer, l.version)
 	}
@@ -364,9 +372,9 @@ func (c *Cluster) status(l *link) status {
 	missing, hasFiles := c.files()
 	c.mu.Lock()
 	serves := c.caughtUp && !c.draining && c.stale.Load() == nil
-	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing, Consumers: c.offers}
+	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing, Consumers: c.offers, Survivors: c.survivors}
 	c.mu.Unlock()
-	s.Full, s.Joined, s.AppMode = !c.writable(), !c.joining.Load(), c.engine.AppMode()
+	s.Full, s.Joined, s.AppMode = !c.writable(), !c.joining.Load() && len(s.Survivors) == 0, c.engine.AppMode()
 	s.Connections, s.Floor = int(c.sessions.Load()), c.newestFloor()
 	p, here := l.peerStatus.Load(), c.store.Position()
 	if s.Position = here.String(); p != nil && p.Floor == here.Floor() {

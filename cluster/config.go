@@ -78,6 +78,9 @@ type Config struct {
 	Format       func() int
 	NewestFormat int
 
+	// Level grows with the rules that the program enforces; default: 1. Members with a lower one are Older.
+	Level int
+
 	// RestoreAdvice is for an empty node that knows of a backup. If it is set, this node and the empty
 	// nodes that find it join an existing cluster, but found no new one. It is logged as the remedy.
 	RestoreAdvice string

@@ -123,7 +123,8 @@
 // node once it has caught up with a peer that serves: its refusal would protect nobody.
 //
 // A node that reaches nobody serves alone after five seconds. If its first link shows that it is behind,
-// and it still is two seconds later, it moves its clients to that peer.
+// and it still is two seconds later, it moves its clients to that peer. After a long absence it waits for
+// a peer instead (absence.go). A new node removes the dead member that it replaces (predecessors.go).
 //
 // # Rejected alternatives
 //

@@ -6,24 +6,37 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// Latest implements engine.LatestPosition. It sends each linked peer a status that asks for one in
+// Latest implements engine.LatestPosition.
+func (c *Cluster) Latest(ctx context.Context) (p engine.Position, enough bool) {
+	answers, members := c.Poll(ctx)
+	for _, answer := range answers {
+		p = p.Merge(answer)
+	}
+	return p, 2*(len(answers)+1) >= members // any half overlaps any majority
+}
+
+// Poll returns the positions of the peers that answer before the context ends, and the number of all
+// members, with this node. The engine decides by them whether it has a majority.
+//
+// It sends each linked peer a status that asks for one in
 // return. A status that echoes the time of ours was written after this call began. Older versions
 // ignore the request, but echo the time in the status that they send every second.
-func (c *Cluster) Latest(ctx context.Context) (p engine.Position, enough bool) {
+func (c *Cluster) Poll(ctx context.Context) (answers []engine.Position, members int) {
 	asked, links := c.cfg.Now().UnixMicro(), c.allLinks()
 	for _, l := range links {
 		l.askStatus()
 	}
-	answers := 1 // this node
 	for _, l := range links {
 		if s := l.statusAfter(ctx, asked); s != nil {
-			p = p.Merge(s.position)
-			answers++
+			answers = append(answers, s.position)
 		}
 	}
-	c.concern.mu.Lock()
-	defer c.concern.mu.Unlock()
-	return p, 2*answers >= c.concern.memberCount // any half overlaps any majority
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.roster) <= 1 && (c.joinFails || len(c.catchUp.ahead) > 0) { // a restore has no roster, but there is another node
+		return answers, 2
+	}
+	return answers, c.roster.size()
 }
 
 // askStatus makes the writer send this node's status, and ask for the peer's.

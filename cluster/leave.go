@@ -45,6 +45,7 @@ func (c *Cluster) Leave(ctx context.Context) error {
 	if c.list == nil {
 		return nil
 	}
+	c.saveContact()
 	c.mu.Lock()
 	c.departed = true
 	c.mu.Unlock()

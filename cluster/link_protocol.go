@@ -120,6 +120,8 @@ type status struct {
 	AppMode      bool   `cbor:"16,keyasint,omitempty"`
 
 	Consumers []uint64 `cbor:"17,keyasint,omitempty"` // that it offers to run (consumers.go)
+
+	Survivors []engine.Origin `cbor:"24,keyasint,omitempty"` // it waits for one of them (absence.go)
 }
 
 var errFrame = peering.ErrMalformed

@@ -347,6 +347,9 @@ func (c *Cluster) join(first chan<- struct{}) {
 			c.reportAlone(addrs, c.search())
 		} else if len(addrs) > 0 {
 			err := c.contactAll(addrs)
+			c.mu.Lock()
+			c.joinFails = err != nil
+			c.mu.Unlock()
 			if len(c.cfg.Join) > 0 {
 				c.reportAlone(addrs, err)
 			} else if err != nil && n%20 == 0 && len(c.missing(false)) >= len(addrs) {

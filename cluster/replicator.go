@@ -43,7 +43,9 @@ func (c *Cluster) everySecond() {
 	c.moveToFloor()
 	c.plan()
 	c.logProgress(now)
+	c.retirePredecessors()
 	c.saveRoster()
+	c.saveContact()
 }
 
 // replan makes the replicator run plan soon.

@@ -137,7 +137,7 @@ func (c *Cluster) memberLocked(s memberRecord, mine engine.Position, suspects ma
 		m.State, m.Address, m.Version, m.Since = StateJoining, g.address, g.meta.Version, g.since
 		m.Public, m.Format = peering.PublicAddr(g.meta.Public, g.address), max(g.meta.Format, 1)
 	}
-	m.Problem, m.Older = c.problems[s.Origin], c.older[s.Origin]
+	m.Problem, m.Older = cmp.Or(c.problems[s.Origin], c.replacedProblemLocked(s)), c.older[s.Origin]
 	if l := c.links[s.Origin]; l != nil {
 		p := l.peerStatus.Load()
 		m.State, m.Version, m.Since, m.Format = StateAlive, l.version, l.since, l.formats.Supported()
@@ -172,7 +172,7 @@ func (c *Cluster) Stats() Stats {
 	s := Stats{Members: map[State]int{}, Dropped: c.relays.Dropped.Load(), Seeded: c.snapshotsTaken.Load(), Refusals: c.transport.refusals()}
 	for _, m := range c.Members() {
 		s.Members[m.State]++
-		if m.Problem != "" && m.State != StateSelf {
+		if m.Problem != "" && m.State != StateSelf && m.State != StateDead && m.State != StateLeft {
 			s.Unlinked++
 		}
 	}

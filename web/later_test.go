@@ -58,6 +58,22 @@ func TestSendLater(t *testing.T) {
 	})
 }
 
+func TestUnconfirmedCancellation(t *testing.T) {
+	t.Parallel()
+	ada, _, a, _, room := cafe(t)
+	a.call("POST", "/me/later", map[string]any{"kind": "message", "room": room, "body": "oops", "in_s": 3600}, nil)
+	ada.Eval(`{
+		const real = fetch;
+		window.fetch = (url, init) => real(url, init).then((r) => init?.method === "DELETE" ? new Response(null, { status: r.status, headers: { "Klatch-Unconfirmed": "true" } }) : r);
+		undefined;
+	}`)
+	ada.Click("Later")
+	ada.Until("see the message", scheduledRows+`.length === 1`)
+	ada.ClickOn(scheduledRows + `[0].querySelector("[aria-label=Delete]")`)
+	ada.ClickOn(`document.querySelector("dialog .danger")`)
+	ada.toasted("may still be sent")
+}
+
 func TestReminderAndRefusal(t *testing.T) {
 	t.Parallel()
 	ada, _, a, bob, room := cafe(t)

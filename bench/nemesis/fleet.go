@@ -30,6 +30,7 @@ type fleet struct {
 	erasure  bool     // likewise
 	imports  bool     // likewise
 	jobs     bool     // likewise: scheduled messages, and groups that grant rooms
+	confirms bool     // likewise: Klatch-Unconfirmed
 	guests   bool     // likewise, and second factors
 
 	livekit       *fakelivekit.Server // nil: the binary has no calls
@@ -51,6 +52,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasFlag(c.Binary, "serve", "--outbound-allow"), push: hasFlag(c.Binary, "serve", "--push-allow")}
 	f.profiles = hasFlag(c.Binary, "serve", "--link-previews") // of the same release
 	f.erasure = hasFlag(c.Binary, "serve", "--erase-every")
+	f.confirms = hasFlag(c.Binary, "cluster", "serve-alone")
 	f.jobs = hasFlag(c.Binary, "admin group detach", "--yes")
 	f.guests = hasFlag(c.Binary, "admin invite add", "--guest-room")
 	f.imports = hasFlag(c.Binary, "admin import", "--people")

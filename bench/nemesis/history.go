@@ -28,6 +28,7 @@ type History struct {
 	badCalls     []string
 	badJobs      []string
 	scheduled    int // messages that had to be sent
+	cancelled    int // scheduled texts that must not be sent
 	badBlocks    []string
 	blockedPosts int // that were acknowledged
 

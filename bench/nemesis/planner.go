@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
@@ -13,12 +14,14 @@ import (
 
 const plannerPause = time.Second
 
-// planner is an administrator who leaves work to whichever node is elected: they schedule messages, and change
-// a group that grants their room. In the end each message must be there once, and the room must agree with the group.
+// planner is an administrator who leaves work to whichever node is elected: they schedule, correct and cancel
+// messages, and change a group that grants their room. In the end each message must be there once, unless it was
+// withdrawn, and the room must agree with the group.
 type planner struct {
 	user
 	room, group string
 	promised    []string // bodies that more than one disk has
+	withdrawn   []string // bodies that were cancelled or corrected without a warning
 }
 
 // open needs a healthy fleet. The caller waits until all nodes have the room.
@@ -45,6 +48,9 @@ func (p *planner) work(ctx context.Context) {
 	send := func(method, path string, body any) (answer, error) {
 		return p.fleet.any().must(ctx, request{method: method, path: path, token: p.token, body: body, timeout: 2 * plannerPause}, nil)
 	}
+	var regrets sync.WaitGroup
+	defer regrets.Wait()
+	regrets.Go(func() { p.regret(ctx) })
 	for n := 0; ctx.Err() == nil; n++ {
 		body := fmt.Sprint("plan ", n)
 		a, err := send(http.MethodPost, "/me/later", map[string]any{"kind": "message", "room": p.room, "body": body, "in_s": n % 4})
@@ -58,6 +64,26 @@ func (p *planner) work(ctx context.Context) {
 	}
 }
 
+// regret schedules messages, and cancels or corrects each a moment later, usually on another node.
+func (p *planner) regret(ctx context.Context) {
+	for n := 0; p.fleet.confirms && ctx.Err() == nil; n++ {
+		var item struct{ ID string }
+		body := fmt.Sprint("draft ", n)
+		r := request{method: http.MethodPost, path: "/me/later", token: p.token, timeout: 5 * plannerPause,
+			body: map[string]any{"kind": "message", "room": p.room, "body": body, "in_s": 2 + n%3}}
+		_, err := p.fleet.any().must(ctx, r, &item)
+		if hold(ctx, plannerPause); err != nil {
+			continue
+		}
+		if r.method, r.path, r.body = http.MethodDelete, "/me/later/"+item.ID, nil; n%2 == 1 {
+			r.method, r.body = http.MethodPatch, map[string]string{"body": "corrected " + body}
+		}
+		if a, err := p.fleet.any().must(ctx, r, nil); err == nil && a.header.Get("Klatch-Unconfirmed") == "" {
+			p.withdrawn = append(p.withdrawn, body)
+		}
+	}
+}
+
 // settle waits until every node shows the work as done.
 func (p *planner) settle(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
@@ -68,7 +94,7 @@ func (p *planner) settle(ctx context.Context) {
 			return
 		}
 	}
-	p.rec.h.scheduled = len(p.promised)
+	p.rec.h.scheduled, p.rec.h.cancelled = len(p.promised), len(p.withdrawn)
 }
 
 func (p *planner) checkMessages(ctx context.Context, n *node) error {
@@ -97,6 +123,9 @@ func (p *planner) checkMessages(ctx context.Context, n *node) error {
 		if sent[m.Body]++; sent[m.Body] > 1 {
 			return fmt.Errorf("%q was sent twice", m.Body)
 		}
+	}
+	if i := slices.IndexFunc(p.withdrawn, func(body string) bool { return sent[body] > 0 }); i >= 0 {
+		return fmt.Errorf("%q was sent after it had been withdrawn", p.withdrawn[i])
 	}
 	if i := slices.IndexFunc(p.promised, func(body string) bool { return sent[body] == 0 }); err == nil && i >= 0 {
 		return fmt.Errorf("%q was never sent", p.promised[i])

@@ -66,7 +66,7 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d deleted messages were replayed, and a blocked user posted %d times. ", r.Verdict.deletedReplays, r.History.blockedPosts)
 	fmt.Fprintf(b, "Watching clients were cut %d times and received %d folds; %d of their totals were compared. ", r.History.crowd.cuts, r.History.crowd.folds, r.History.crowd.compared)
 	fmt.Fprintf(b, "%d streamed replies were finished, and %d interrupted; %d were taken over. ", r.History.streamed, r.History.interrupted, r.History.takenOver)
-	fmt.Fprintf(b, "%d scheduled messages were sent once. ", r.History.scheduled)
+	fmt.Fprintf(b, "%d scheduled messages were sent once, and %d withdrawn ones never. ", r.History.scheduled, r.History.cancelled)
 	fmt.Fprintf(b, "%d mentions had to notify, and %d notifications were repeated. ", r.History.mentions, r.History.repeatedPushes)
 	if h := r.History.erasure; h.orders > 0 {
 		fmt.Fprintf(b, "%d erasures were ordered, and kill -9 interrupted %d on purpose; they had to remove %d deleted and up to %d expired messages. ", h.orders, h.interrupted, h.deleted, h.expired)

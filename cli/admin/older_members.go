@@ -28,7 +28,7 @@ func (n *adminNode) warnOfOlderMembers(ctx context.Context, w io.Writer) {
 		}
 	}
 	if len(older) > 0 {
-		fmt.Fprintf(w, "klatch: warning: these members run an older release: %s. They may skip a required second factor, and refuse guests and limited tokens. "+
+		fmt.Fprintf(w, "klatch: warning: these members run an older release: %s. They may not enforce newer rules and settings. "+
 			"Upgrade them: klatch cluster members has their addresses\n", terminal.Printable(strings.Join(older, ", ")))
 	}
 }

@@ -5,14 +5,11 @@ import (
 	"testing"
 )
 
-// Commands warn for as long as a member does not support second factors, guests and limited tokens.
+// Commands warn for as long as a member runs any earlier release.
 func TestWarningsDuringUpgrade(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, oldBinary(t), 2)
 	n, old := g.nodes[0], g.nodes[1]
-	if _, _, err := old.klatch("admin", "two-factor", "require", "nobody"); err == nil {
-		t.Skip("this release supports them")
-	}
 	for _, upgraded := range g.nodes {
 		upgraded.stop()
 		upgraded.binary = buildKlatch(t)

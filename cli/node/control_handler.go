@@ -62,6 +62,7 @@ func (h *controlHandler) handler() http.Handler {
 	}
 	mux.HandleFunc("POST /cluster/forget", forget)
 	mux.HandleFunc("POST /cluster/recover", h.inCluster(h.recoverStream))
+	mux.HandleFunc("POST /cluster/serve-alone", h.inCluster(h.serveAlone))
 	mux.HandleFunc("/api/v1/", h.administer)
 	mux.HandleFunc("POST /store/check", h.check)
 	mux.HandleFunc("POST /store/compact", h.compact)
@@ -179,6 +180,16 @@ func (h *controlHandler) recoverStream(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.WriteHeader(http.StatusNoContent)
+}
+
+func (h *controlHandler) serveAlone(w http.ResponseWriter, _ *http.Request) {
+	if h.members.gossip == nil {
+		refuse(w, http.StatusConflict, errors.New("a node on NATS waits only for its stream: klatch cluster members says why"))
+	} else if err := h.members.gossip.ServeAlone(); err != nil {
+		refuse(w, http.StatusConflict, control.Sentence(err))
+	} else {
+		w.WriteHeader(http.StatusNoContent)
+	}
 }
 
 func reply(w http.ResponseWriter, body any) {

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/filesync"
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
@@ -73,7 +74,7 @@ func openMembership(c config.Config, store *storage.Store, b *bucket.Bucket, upl
 		Store: store, Logger: log, Now: now, Machine: config.Clock,
 		Bind: c.ClusterAddr, Advertise: c.ClusterAdvertise, Join: c.Join, Key: c.ClusterKey,
 		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels, Files: m.fileStatus,
-		Format: store.Format, NewestFormat: storage.NewestFormat, RestoreAdvice: advice,
+		Format: store.Format, NewestFormat: storage.NewestFormat, Level: features.Level(), RestoreAdvice: advice,
 	}
 	if c.Stateless() {
 		m.stream, err = openStream(c, common, store, b, uploads)

@@ -129,7 +129,7 @@ func (n *Node) hear(s status) error {
 		if p == nil || p.Writer != s.Writer {
 			p, reply = &peer{since: time.Now()}, true
 			n.peers[s.Node] = p
-			if s.Formats.Older(s.Version) {
+			if s.Formats.Older(s.Version, n.formats(), n.cfg.Version) {
 				peering.WarnOlder(n.log, s.Node, s.Version)
 			}
 		}
@@ -167,7 +167,9 @@ func (n *Node) hear(s status) error {
 	return nil
 }
 
-func (n *Node) formats() peering.Formats { return peering.FormatsOf(n.cfg.Format, n.cfg.NewestFormat) }
+func (n *Node) formats() peering.Formats {
+	return peering.FormatsOf(n.cfg.Format, n.cfg.NewestFormat, n.cfg.Level)
+}
 
 // hearSelf handles a status with this node's ID. It returns the nodes whose ports are to be checked.
 func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {

@@ -34,7 +34,7 @@ func (n *Node) Members() []cluster.Member {
 		m := cluster.Member{
 			Node: node.String(), State: cluster.StateAlive, Address: p.Address, Public: peering.PublicAddr(p.Public, p.Address), Version: p.Version,
 			Ready: p.Ready, Connections: p.Connections, Since: p.since, Problem: cmp.Or(p.Problem, p.fault), FilesMissing: none,
-			Behind: have.Behind(p.position), Ahead: p.position.Behind(have), Format: p.Formats.Supported(), Older: p.Formats.Older(p.Version),
+			Behind: have.Behind(p.position), Ahead: p.position.Behind(have), Format: p.Formats.Supported(), Older: p.Formats.Older(p.Version, n.formats(), n.cfg.Version),
 		}
 		switch {
 		case p.Left:

@@ -9,11 +9,12 @@ import (
 )
 
 const (
-	sessionCookie = cookie.Session
-	afterCookie   = cookie.After
-	positionKey   = "Klatch-Position"
-	durabilityKey = "Klatch-Durability"
-	afterKey      = "Klatch-After"
+	sessionCookie  = cookie.Session
+	afterCookie    = cookie.After
+	positionKey    = "Klatch-Position"
+	durabilityKey  = "Klatch-Durability"
+	unconfirmedKey = "Klatch-Unconfirmed"
+	afterKey       = "Klatch-After"
 )
 
 // afterSeconds is how long a browser requests a state with its own writes. Nodes are behind
@@ -31,6 +32,9 @@ func (s *server) setHeaders(w http.ResponseWriter, r *request, a reply) error {
 	}
 	if level := a.receipt.Durability; level != "" {
 		w.Header().Set(durabilityKey, string(level))
+	}
+	if a.unconfirmed {
+		w.Header().Set(unconfirmedKey, "true")
 	}
 	if a.signOut {
 		s.setCookie(w, r, http.Cookie{Name: sessionCookie, MaxAge: -1})

@@ -28,7 +28,7 @@ func featureRoutes(of []feature.Feature) (list []route) {
 func featureRoute(op feature.Operation, admin, catchUp bool) route {
 	rt := route{
 		method: op.Method, path: op.Path, id: op.ID, access: op.Access, summary: op.Summary, body: op.Input, bodyOptional: op.Optional, result: op.Output,
-		status: op.Status(), also: op.Errors, admin: admin, signs: op.Signs, costly: op.Costly, names: op.Names,
+		status: op.Status(), also: op.Errors, admin: admin, signs: op.Signs, confirms: op.Confirms, costly: op.Costly, names: op.Names,
 		object: op.Object(), auditAs: op.AuditAs, replacedBy: op.ReplacedBy, paged: op.Paged && !op.Whole,
 	}
 	if admin {
@@ -66,7 +66,7 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 			decode = func(any) error { return nil }
 		}
 		output, err := op.Serve(r.Context(), call, decode)
-		return reply{status: rt.status, body: output, receipt: call.Receipt, signIn: call.Session, links: nextLink(call, query)}, err
+		return reply{status: rt.status, body: output, receipt: call.Receipt, unconfirmed: call.Unconfirmed, signIn: call.Session, links: nextLink(call, query)}, err
 	}
 	if op.Shared != nil && !admin {
 		rt.view, rt.serve, rt.ttl = sharedView(&op, rt.serve), nil, pageTTL

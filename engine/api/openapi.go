@@ -201,6 +201,9 @@ func (rt route) headers() object {
 	if rt.writes() && rt.transfer == nil {
 		names = append(names, durabilityKey)
 	}
+	if rt.confirms {
+		names = append(names, unconfirmedKey)
+	}
 	if rt.positioned() {
 		names = append(names, "RateLimit-Policy", "RateLimit")
 		if !rt.unsafe() && rt.transfer == nil {

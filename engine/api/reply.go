@@ -12,13 +12,14 @@ import (
 
 // reply is what a route's function returns. The method send writes it as HTTP.
 type reply struct {
-	status     int
-	body       any            // nil: none
-	receipt    engine.Receipt // of a write
-	signIn     string         // a token for the session cookie
-	signOut    bool           // removes the session cookie
-	links      string         // the Link field, "" for none
-	cacheEntry *cacheEntry    // a ready answer to a GET, instead of body
+	status      int
+	body        any            // nil: none
+	receipt     engine.Receipt // of a write
+	unconfirmed bool           // see feature.Call
+	signIn      string         // a token for the session cookie
+	signOut     bool           // removes the session cookie
+	links       string         // the Link field, "" for none
+	cacheEntry  *cacheEntry    // a ready answer to a GET, instead of body
 }
 
 func answer(body any) (reply, error) { return reply{status: http.StatusOK, body: body}, nil }

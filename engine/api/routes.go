@@ -32,6 +32,7 @@ type route struct {
 	result       reflect.Type // of the response's body; nil: none
 	also         []engine.Code
 	admin        bool          // below /admin: audited, and also served to the operator
+	confirms     bool          // the response may have Klatch-Unconfirmed
 	signs        bool          // unsafe, but only signs a token, so that its answer has no receipt
 	appends      bool          // adds to a stream: it stores nothing, and has the stream's rate limit
 	signable     bool          // a file that a signed URL may fetch

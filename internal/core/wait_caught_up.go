@@ -33,14 +33,15 @@ func (e *Engine) Attainable(p Position) Position {
 // If it returns true, the node has every write that a majority had acknowledged before the call.
 func (e *Engine) CatchUp(ctx context.Context) bool {
 	peers, ok := e.cfg.Peers.(LatestPosition)
-	if !ok {
-		return true
-	}
+	return !ok || e.awaitLatest(ctx, peers.Latest)
+}
+
+func (e *Engine) awaitLatest(ctx context.Context, latest func(context.Context) (Position, bool)) bool {
 	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
 	defer cancel()
 	asking, stop := context.WithTimeout(ctx, WaitLimit*3/4) // a peer that hangs must leave time for the others' events
 	defer stop()
-	p, enough := peers.Latest(asking)
+	p, enough := latest(asking)
 	return e.WaitFor(ctx, p) == nil && enough
 }
 

@@ -36,6 +36,8 @@ type Call struct {
 
 	Receipt core.Receipt // of the write; the protocol passes it to the client
 	Session string       // a token that replaces the caller's; a browser gets it as its cookie
+
+	Unconfirmed bool // the write is stored, but another node may act without it; needs Operation.Confirms
 }
 
 // Client is the sender of an HTTP request.

@@ -27,6 +27,7 @@ type Operation struct {
 	Optional     bool        // a request may omit the input
 	Names        bool        // the input or the query names users or rooms, so a name may be ambiguous
 	Costly       bool        // a read that counts against the rate limit of writes
+	Confirms     bool        // it may set Call.Unconfirmed
 	Signs        bool        // it stores nothing, as when it signs a token, so the response has no durability
 	Errors       []core.Code // the codes that it adds to those of every route
 	ReplacedBy   string      // deprecates the route, and names the one to use

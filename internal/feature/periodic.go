@@ -12,7 +12,7 @@ import (
 // Periodically runs a job on one node of the cluster, with a pause before each run, until stop is called.
 //
 // Both sides of a partition may run it. So before work that must happen once, the job calls leads, which
-// reports whether this node is still elected, and has all that a majority has acknowledged.
+// reports whether this node is still elected, and has caught up with more than half of the members.
 func Periodically(e *core.Engine, election string, pause time.Duration, job func(ctx context.Context, leads func() bool)) (stop func() error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -22,7 +22,7 @@ func Periodically(e *core.Engine, election string, pause time.Duration, job func
 		Elected(e, election, true)
 		for Sleep(ctx, pause) {
 			if elected() {
-				job(ctx, func() bool { return elected() && e.CatchUp(ctx) })
+				job(ctx, func() bool { return elected() && e.CatchUpWithMajority(ctx) })
 			}
 		}
 	})

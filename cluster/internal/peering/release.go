@@ -3,22 +3,29 @@ package peering
 import (
 	"fmt"
 	"log/slog"
-	"strings"
+	"slices"
 )
-
-// level counts the releases whose rules older nodes do not enforce. 1 has second factors, guests and
-// limited tokens. Raise it with the next such rule, and name that in the warnings.
-const level = 1
 
 // WarnOlder logs a peer of which Older is true.
 func WarnOlder(log *slog.Logger, node fmt.Stringer, version string) {
-	log.Warn("a member runs an older release, which may not support second factors, guests and limited tokens", "node", node, "version", version)
+	log.Warn("a member runs an older release, which may not enforce newer rules and settings", "node", node, "version", version)
 }
 
-// Older reports whether a node with these formats and a version may lack rules that this one has.
-func (f Formats) Older(version string) bool {
-	if strings.Contains(version, "b0c9ff5") || version == "v0.4.0" { // it reports no level
-		f.Level = max(f.Level, 1)
+// Older reports whether a node with these formats and a version may lack rules that another one has. Most
+// builds are named after a commit, so version numbers only decide between equal levels.
+func (f Formats) Older(version string, other Formats, otherVersion string) bool {
+	if f.Level != other.Level {
+		return f.Level < other.Level
 	}
-	return f.Level < level
+	a, b := releaseNumber(version), releaseNumber(otherVersion)
+	return a != nil && slices.Compare(a, b) < 0
+}
+
+// releaseNumber returns nil unless a version begins like v1.2.3. Go gives v0.0.0 to a commit without a tag.
+func releaseNumber(version string) []int {
+	n := make([]int, 3)
+	if _, err := fmt.Sscanf(version, "v%d.%d.%d", &n[0], &n[1], &n[2]); err != nil || slices.Max(n) == 0 {
+		return nil
+	}
+	return n
 }

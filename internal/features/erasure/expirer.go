@@ -60,7 +60,7 @@ func (s *Service) expire(ctx context.Context) error {
 	if sleep(ctx, 2*time.Since(began)); err != nil {
 		return err
 	}
-	if len(due) > 0 && !s.engine.CatchUp(ctx) {
+	if len(due) > 0 && !s.engine.CatchUpWithMajority(ctx) {
 		return core.ErrUnavailable
 	}
 	for _, room := range due {

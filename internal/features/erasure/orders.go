@@ -93,7 +93,7 @@ func (s *Service) schedule(ctx context.Context, idle *core.Position) error {
 			return nil
 		}
 	}
-	if s.obstacle() != "" || !s.engine.CatchUp(ctx) {
+	if s.obstacle() != "" || !s.engine.CatchUpWithMajority(ctx) {
 		return nil
 	}
 	members := s.members()

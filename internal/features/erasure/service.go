@@ -178,7 +178,7 @@ func (s *Service) obstacle() string {
 	switch {
 	case len(all) == 0 || s.engine.Serving() != nil:
 		return "this node has not caught up with its cluster"
-	case 2*len(reachable) <= len(all) || s.engine.Alone():
+	case !core.IsMajority(len(reachable), len(all)) || s.engine.Alone():
 		return "this node is not in contact with more than half of the members"
 	}
 	return ""

@@ -77,7 +77,7 @@ func judge(ctx context.Context, e *core.Engine, rooms []candidate) error {
 			continue
 		}
 		if usernames == nil {
-			if !e.CatchUp(ctx) {
+			if !e.CatchUpWithMajority(ctx) {
 				return errAlone
 			}
 			if usernames, err = allUsernames(ctx, e.Store()); err != nil {

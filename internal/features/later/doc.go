@@ -9,9 +9,9 @@
 // # Guarantees
 //
 //   - An item fires once, through restarts and changes of node: its post has a nonce, and only a node that
-//     has all that a majority has acknowledged fires it.
-//   - An item that is due cannot be changed. So a cancellation that a majority has acknowledged holds, if the
-//     nodes' clocks agree within a second.
+//     has just caught up with more than half of the members fires it.
+//   - An item that is due cannot be changed. So a cancellation or correction that a majority has in time holds,
+//     if the nodes' clocks agree within a second. The response to any other says that it is unconfirmed.
 //   - A message passes all checks of a post when it fires. It also needs an account that has access, and whose
 //     tokens have not all been ended since: a thief must leave nothing behind.
 //   - A message that is refused, or a day late, is not sent. It keeps its text for 30 days, and its author is told.

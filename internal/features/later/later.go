@@ -32,14 +32,14 @@ var Feature = feature.Feature{
 		Method: "GET", Path: "/me/later", Paged: true, Params: []feature.Parameter{withReminded}, Handler: feature.Handle(list),
 	}, {
 		ID: "addLater", Access: feature.Account, Summary: "Schedule a message or a reminder. You may have 100",
-		Method: "POST", Path: "/me/later", Creates: true, Params: []feature.Parameter{keepReminder}, Errors: []core.Code{core.CodeNotFound, core.CodeConflict}, Handler: feature.Handle(add),
+		Method: "POST", Path: "/me/later", Creates: true, Confirms: true, Params: []feature.Parameter{keepReminder}, Errors: []core.Code{core.CodeNotFound, core.CodeConflict}, Handler: feature.Handle(add),
 		Example: `{"kind":"reminder","body":"water the plants","in_s":86400,"nonce":"1"}`,
 	}, {
 		ID: "changeLater", Access: feature.Account, Summary: "Change the time or text of a scheduled message or reminder, unless it is due",
-		Method: "PATCH", Path: "/me/later/{item}", Errors: feature.Conflict, Example: `{"in_s":86400}`, Handler: feature.Handle(change),
+		Method: "PATCH", Path: "/me/later/{item}", Confirms: true, Errors: feature.Conflict, Example: `{"in_s":86400}`, Handler: feature.Handle(change),
 	}, {
 		ID: "cancelLater", Access: feature.Account, Summary: "Delete a scheduled message or reminder, unless it is due",
-		Method: "DELETE", Path: "/me/later/{item}", Errors: feature.Conflict, Handler: feature.Handle(cancel),
+		Method: "DELETE", Path: "/me/later/{item}", Confirms: true, Errors: feature.Conflict, Handler: feature.Handle(cancel),
 	}},
 	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "One of the user's scheduled messages or reminders was added, changed, deleted or sent", items,
 		func(core.Record[item], bool) *LaterChanged { return &LaterChanged{noticeType} })},
@@ -150,25 +150,26 @@ func add(ctx context.Context, c *feature.Call, in NewLaterItem) (LaterItem, erro
 		}
 		it.Link = fmt.Sprintf("%s#/room/%s/%s", in.PageURL, room, message)
 	}
-	if out, err := store(ctx, c, it, in.LaterChange); !errors.Is(err, core.ErrRecordLimit) {
+	if out, err := store(ctx, c, it, in.LaterChange, true); !errors.Is(err, core.ErrRecordLimit) {
 		return out, err
 	}
 	if err := c.Update(ctx, func(u *core.Update) error { return removeOldestReminded(u, c.Who.User) }); err != nil {
 		return LaterItem{}, err
 	}
-	return store(ctx, c, it, in.LaterChange)
+	return store(ctx, c, it, in.LaterChange, true)
 }
 
 func change(ctx context.Context, c *feature.Call, in LaterChange) (LaterItem, error) {
+	current := c.Engine.CatchUpWithMajority(ctx)
 	it, err := load(c.Engine.Store(), c.Who.User, c.Object)
 	if err != nil {
 		return LaterItem{}, err
 	}
-	return store(ctx, c, it, in)
+	return store(ctx, c, it, in, current)
 }
 
 // store applies a change to a new or stored item.
-func store(ctx context.Context, c *feature.Call, it item, in LaterChange) (LaterItem, error) {
+func store(ctx context.Context, c *feature.Call, it item, in LaterChange, current bool) (LaterItem, error) {
 	if in.Body != nil {
 		it.body = *in.Body
 	}
@@ -176,13 +177,30 @@ func store(ctx context.Context, c *feature.Call, it item, in LaterChange) (Later
 		return LaterItem{}, err
 	}
 	out, newVersion := it.view(), c.Engine.TokenID()
-	return out, c.Update(ctx, func(u *core.Update) error {
-		if _, err := changeable(u, c.Who.User, it.ID); err != nil && (err != core.ErrNotFound || !it.Version.IsZero()) {
+	var old item
+	err := c.Update(ctx, func(u *core.Update) (err error) {
+		if old, err = changeable(u, c.Who.User, it.ID); err != nil && (err != core.ErrNotFound || !it.Version.IsZero()) {
 			return err
 		}
 		it.Confirmed = u.Now()
 		return it.save(u, c.Who.User, newVersion)
 	})
+	c.Unconfirmed = err == nil && old.mayStillFire(ctx, c, current)
+	return out, err
+}
+
+// mayStillFire reports whether another node may send a message that the call has just replaced or removed.
+// current says that this node had caught up before, and so knew when the message was due.
+func (it *item) mayStillFire(ctx context.Context, c *feature.Call, current bool) bool {
+	e := c.Engine
+	if it.Kind != kindMessage || it.Failure != "" && current || e.Config().Peers == nil {
+		return false
+	}
+	if !current || !e.ReachedMajority(ctx, c.Receipt) {
+		return true
+	}
+	sent, err := it.posted(e, c.Who.User) // by a node whose clock is ahead
+	return err != nil || !sent.Message.IsZero() || it.Due <= max(after(e, 0), e.Newest().Time())
 }
 
 func (it *item) setTime(e *core.Engine, in LaterChange) error {
@@ -254,11 +272,14 @@ func changeable(u *core.Update, user, id core.ID) (item, error) {
 }
 
 func cancel(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	return none, c.Update(ctx, func(u *core.Update) error {
-		it, err := changeable(u, c.Who.User, c.Object)
-		if err != nil {
+	current := c.Engine.CatchUpWithMajority(ctx)
+	var old item
+	err := c.Update(ctx, func(u *core.Update) (err error) {
+		if old, err = changeable(u, c.Who.User, c.Object); err != nil {
 			return err
 		}
-		return it.remove(u, c.Who.User)
+		return old.remove(u, c.Who.User)
 	})
+	c.Unconfirmed = err == nil && old.mayStillFire(ctx, c, current)
+	return none, err
 }

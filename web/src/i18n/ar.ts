@@ -561,6 +561,7 @@ export const words: Words = {
     done: (time) => `تمت الجدولة: ${time}`,
     failed: "لم تُرسل.",
     deleteText: "لن تُرسل وسيُفقد نصها.",
+    unconfirmed: "لم يصل هذا التغيير إلى بعض الخوادم. قد تُرسل الرسالة كما كانت مجدولة من قبل.",
   },
   savedMessages: "الرسائل المحفوظة",
   saveMessage: "حفظ لوقت لاحق",

@@ -555,6 +555,7 @@ export const words: Words = {
     done: (time) => `Geplant für ${time}`,
     failed: "Nicht gesendet.",
     deleteText: "Sie wird nicht gesendet, und ihr Text geht verloren.",
+    unconfirmed: "Einige Server haben diese Änderung nicht erhalten. Die Nachricht wird möglicherweise trotzdem wie zuvor geplant gesendet.",
   },
   savedMessages: "Gemerkte Nachrichten",
   saveMessage: "Für später merken",

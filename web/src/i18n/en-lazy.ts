@@ -444,6 +444,7 @@ export const enLazy = {
     done: (time: string) => `Scheduled for ${time}`,
     failed: "Not sent.",
     deleteText: "It won’t be sent, and its text will be lost.",
+    unconfirmed: "Some servers haven’t received this change. The message may still be sent as it was planned before.",
   },
   savedMessages: "Saved messages",
   saveMessage: "Save for later",

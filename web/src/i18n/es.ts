@@ -555,6 +555,7 @@ export const words: Words = {
     done: (time) => `Programado para el ${time}`,
     failed: "No se envió.",
     deleteText: "No se enviará y su texto se perderá.",
+    unconfirmed: "Algunos servidores no han recibido este cambio. Es posible que el mensaje se envíe como estaba programado.",
   },
   savedMessages: "Mensajes guardados",
   saveMessage: "Guardar para después",

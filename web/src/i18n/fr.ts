@@ -555,6 +555,7 @@ export const words: Words = {
     done: (time) => `Planifié pour le ${time}`,
     failed: "Non envoyé.",
     deleteText: "Il ne sera pas envoyé et son texte sera perdu.",
+    unconfirmed: "Certains serveurs n’ont pas reçu cette modification. Le message peut encore être envoyé comme prévu auparavant.",
   },
   savedMessages: "Messages enregistrés",
   saveMessage: "Enregistrer pour plus tard",

@@ -9,6 +9,8 @@ export interface RequestOptions {
   signal?: AbortSignal;
   /** Lets the request outlive the page. */
   keepalive?: boolean;
+  /** Receives the headers of a successful write. */
+  onHeaders?: (headers: Headers) => void;
 }
 
 const timeout = 30_000;
@@ -47,6 +49,7 @@ export class Http {
     let response = await this.send(method, url, body, options, token);
     if (response.status === 401 && this.tokens?.renewable) response = await this.send(method, url, body, options, token);
     if (!response.ok) throw problem(response.status, await response.text().catch(() => ""), response.headers.get("Retry-After"));
+    options?.onHeaders?.(response.headers);
     if (response.status === 204) return undefined as T;
     try {
       return (await response.json()) as T;

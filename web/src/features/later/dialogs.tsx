@@ -16,7 +16,7 @@ interface TimeDialogProps {
   submit: string;
   /** The new or stored item. */
   item: Pick<LaterItem, "kind" | "body"> & Partial<LaterItem>;
-  /** The nonce is the same for each attempt, so that a lost response causes no second item. */
+  /** The nonce is the same for each attempt, so that a lost response causes no second item. A string as the result is a warning. */
   save: (change: LaterChange, nonce: string) => Promise<unknown>;
 }
 
@@ -39,8 +39,8 @@ function TimeDialog({ title, submit, item, save }: TimeDialogProps) {
     const at = when === "soon" || when === "hour" ? presets[when](now) : new Date(custom ?? when);
     if (!(at > now && +at - +now < 366 * 86_400_000)) throw fieldError(custom ? "at" : "when", w.badTime);
     const body = isMessage && typed.includes("@") ? await new MemberFinder(chat, item.room!).resolve(typed) : typed;
-    await save({ at: at.toISOString(), body: body.trim() }, nonce);
-    chat.report(w.done(timeText(at, locale)));
+    const result = await save({ at: at.toISOString(), body: body.trim() }, nonce);
+    chat.report(typeof result === "string" ? result : w.done(timeText(at, locale)));
   };
   return <FormDialog title={title} fields={fields} submit={submit} then={schedule} />;
 }
@@ -51,7 +51,13 @@ const reminderOf = (m: Message | undefined) => ({ kind: "reminder", body: "", ..
 
 export const addReminder = (m: Message | undefined, change: LaterChange, nonce: string): Promise<LaterItem> => add({ ...reminderOf(m), ...change, nonce, page_url: location.origin + base });
 
-export const changeItem = (item: LaterItem, change: LaterChange): Promise<LaterItem> => api.request("PATCH", `/me/later/${item.id}`, change);
+/** Changes an item or, without a change, deletes it. Resolves with a warning if another node may still send it as it was. */
+export async function changeItem(item: LaterItem, change?: LaterChange): Promise<string | undefined> {
+  let warning: string | undefined;
+  const onHeaders = (headers: Headers): void => void (headers.has("Klatch-Unconfirmed") && (warning = words.scheduled.unconfirmed));
+  await api.request(change ? "PATCH" : "DELETE", `/me/later/${item.id}`, change, { onHeaders });
+  return warning;
+}
 
 export function RemindMe({ message: m }: { message?: Message }) {
   return <TimeDialog title={words.scheduled.remindMe} submit={words.scheduled.setReminder} item={reminderOf(m)} save={(change, nonce) => addReminder(m, change, nonce)} />;

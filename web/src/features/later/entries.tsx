@@ -54,7 +54,8 @@ export function TimedEntry({ item, saved }: { item: LaterItem; saved: Message | 
   const isKnown = message !== "" && chat.store.rooms.get(room) !== undefined;
   const subject = saved ?? (isKnown ? chat.store.quoted(room, message) : undefined);
   useEffect(() => void (isKnown && !subject && chat.lookup.quote(room, message)), [isKnown, !subject, chat.store.connection.value]);
-  const remove = (): Promise<unknown> => api.request("DELETE", `/me/later/${item.id}`);
+  const warn = (warning: string | undefined): void => void (warning && chat.report(warning));
+  const remove = (): Promise<unknown> => changeItem(item).then(warn);
   const edit = (): void => openDialog(<EditScheduled item={item} />);
   return (
     <li class={isDue(item) ? "due" : ""}>
@@ -71,7 +72,7 @@ export function TimedEntry({ item, saved }: { item: LaterItem; saved: Message | 
         <IconButton name="pencil" label={words.edit} onClick={edit} />
         {item.kind === "message" ? (
           <>
-            <IconButton name="send" label={w.sendNow} onClick={() => perform(chat, changeItem(item, { in_s: 0 }))} />
+            <IconButton name="send" label={w.sendNow} onClick={() => perform(chat, changeItem(item, { in_s: 0 }).then(warn))} />
             <IconButton name="trash" label={words.delete} onClick={() => void agrees(words.deleteAsk, w.deleteText, words.delete).then((yes) => yes && perform(chat, remove()))} />
           </>
         ) : (

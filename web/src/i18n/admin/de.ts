@@ -437,7 +437,7 @@ export const words: AdminWords = {
   linkPreviewsHint: "Der Server ruft gepostete Links auf, auch aus privaten Räumen.",
   whoCreatesRooms: "Wer Räume erstellen darf",
   whoNeedsFactor: "Wer die Zwei-Faktor-Authentifizierung nutzen muss",
-  olderNodes: "Einige Knoten laufen mit einer älteren Version. Sie können einen vorgeschriebenen zweiten Faktor überspringen und Gäste sowie eingeschränkte Tokens ablehnen. Bitte aktualisieren:",
+  olderNodes: "Einige Knoten laufen mit einer älteren Version. Sie setzen neuere Regeln und Einstellungen möglicherweise nicht durch. Bitte aktualisieren:",
   selfService: {
     choose_name: "Wer den eigenen Anzeigenamen ändern darf",
     rename: "Wer den eigenen Benutzernamen ändern darf",

@@ -435,7 +435,7 @@ export const en = {
   linkPreviewsHint: "The server visits the links that people post, also in private rooms.",
   whoCreatesRooms: "Who can create rooms",
   whoNeedsFactor: "Who must use two-factor authentication",
-  olderNodes: "Some nodes run an older release. They may skip a required second factor, and refuse guests and limited tokens. Upgrade them:",
+  olderNodes: "Some nodes run an older release. They may not enforce newer rules and settings. Upgrade them:",
   selfService: {
     choose_name: "Who can change their display name",
     rename: "Who can change their username",

@@ -437,7 +437,7 @@ export const words: AdminWords = {
   linkPreviewsHint: "El servidor visita los enlaces publicados, también en salas privadas.",
   whoCreatesRooms: "Quién puede crear salas",
   whoNeedsFactor: "Quién debe usar la autenticación en dos pasos",
-  olderNodes: "Algunos nodos usan una versión anterior. Pueden omitir un segundo factor obligatorio y rechazar invitados y tokens limitados. Hay que actualizar:",
+  olderNodes: "Algunos nodos usan una versión anterior. Puede que no apliquen las reglas y los ajustes más recientes. Hay que actualizar:",
   selfService: {
     choose_name: "Quién puede cambiar su nombre visible",
     rename: "Quién puede cambiar su nombre de usuario",

@@ -437,7 +437,7 @@ export const words: AdminWords = {
   linkPreviewsHint: "Le serveur consulte les liens publiés, y compris dans les salons privés.",
   whoCreatesRooms: "Qui peut créer des salons",
   whoNeedsFactor: "Qui doit utiliser l’authentification à deux facteurs",
-  olderNodes: "Certains nœuds utilisent une version antérieure. Ils peuvent ignorer un second facteur obligatoire et refuser les invités et les jetons limités. À mettre à jour\u00a0:",
+  olderNodes: "Certains nœuds utilisent une version antérieure. Ils peuvent ignorer les règles et réglages récents. À mettre à jour\u00a0:",
   selfService: {
     choose_name: "Qui peut changer son nom d’affichage",
     rename: "Qui peut changer son nom d’utilisateur",
