@@ -12,19 +12,20 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// The repair of views builds the activity index with the thread index. The fifth release needs no repair, but
-// does not keep this index. So each commit stores the number of events once more, and if that differs when
+// A whole repair of views builds the activity index with the thread index. Later releases, up to the fifth, need
+// none, but do not keep this index. So each commit stores the number of events once more, and if that differs when
 // the store opens, a goroutine builds the index anew, in short batches between those of the committer.
 //
-// The committer updates the index meanwhile: a thread without a head is indexed whole by its first change. Only
-// the last batch stores the number, so an interrupted build starts again. Until then readers scan each room.
+// The committer updates the index meanwhile: a thread without a head is indexed whole by its first change. Each
+// batch stores its place, and commits count their events beside it, so a build continues after a restart unless
+// another version has written. Until it ends, readers scan each room.
 
 const (
 	activityBatch = 128 // threads or mentions
 	activityRetry = 10 * time.Second
 )
 
-var activityAppliedKey = string(threadKey(activityApplied))
+var activityAppliedKey, activityBegunKey = string(threadKey(activityApplied)), string(threadKey(activityBegun))
 
 // openActivity makes the activity index available if it is complete. The views must be repaired.
 func (s *Store) openActivity(h *heads) {
@@ -35,15 +36,21 @@ func (s *Store) openActivity(h *heads) {
 	}
 }
 
-// startActivityBuild builds the index if that is needed and possible. Close ends the build.
+// startActivityBuild builds the index if that is needed and possible. Close ends the build. The caller has
+// the store's turn.
 func (s *Store) startActivityBuild() {
 	if s.activityIndexed.Load() || !s.roomsIndexed.Load() {
 		return
 	}
+	b := activityBuild{installed: s.installed.Load()}
+	if hasApplied(s.db, []byte(activityBegunKey), s.heads.events) {
+		b.next, _ = getOf(s.db, threadKey(activityPlace)) // or it starts again
+	}
+	s.activityBegun, s.buildLogged = b.next != nil, time.Now()
+	s.log.Info("indexing activity in the background", "continued", s.activityBegun)
 	if ctx, end, err := s.work.begin(context.Background()); err == nil {
 		go func() {
 			defer end()
-			var b activityBuild
 			s.runSteps(ctx, func() (bool, error) { return b.step(s) })
 		}()
 	}
@@ -73,46 +80,58 @@ func (s *Store) runSteps(ctx context.Context, step func() (complete bool, err er
 	}
 }
 
-// activityBuild is the progress of a build: the first thread and mention that are left, or nil after the last.
+// activityBuild is the progress of a build. It reads the threads, then the mentions.
 type activityBuild struct {
-	started           bool
-	threads, mentions []byte
+	installed uint64 // Store.installed at the start
+	next      []byte // key; nil: the build has not begun
 }
 
 // step commits the next batch. The caller has the store's turn.
 func (b *activityBuild) step(s *Store) (complete bool, err error) {
-	if s.installed.Load() > 0 { // the repair after a snapshot builds the index
+	if s.installed.Load() != b.installed { // a snapshot has replaced the index
 		return true, nil
 	}
 	if err := s.writable(); err != nil {
 		return false, err
 	}
-	t, next := newTx(s, s.heads), *b
+	t := newTx(s, s.heads)
 	defer t.close()
-	switch {
-	case !b.started:
-		next = activityBuild{true, threadKey(threadCount), idKey(kindMention)}
-		err = errors.Join(t.batch.DeleteRange(threadKey(activityEntry), threadKey(activityCrowdUser+1), nil), t.del([]byte(activityAppliedKey)))
-	case b.threads != nil:
-		next.threads, err = s.scanBatch(threadPrefix(threadCount), b.threads, 2, func(ids, _ []byte) {
-			t.changeThread(engine.ID(ids), engine.ID(ids[idSize:]))
-		})
-	case b.mentions != nil:
-		next.mentions, err = s.scanBatch([]byte{kindMention}, b.mentions, 3, func(ids, v []byte) {
-			author, err := parseID(v)
-			t.note(err)
-			t.indexMention(engine.ID(ids), engine.ID(ids[idSize:]), engine.ID(ids[2*idSize:]), author)
-		})
-	default:
-		complete, t.overlay[activityAppliedKey] = true, appliedValue(s.heads.events)
+	next, err := b.fill(t)
+	if t.note(err); next == nil {
+		complete, t.overlay[activityAppliedKey], t.overlay[activityBegunKey] = true, appliedValue(s.heads.events), nil
 	}
-	t.note(err)
+	t.overlay[string(threadKey(activityPlace))] = next
 	if err := s.commitStep(t); err != nil {
 		return false, err
 	}
-	*b = next
-	s.activityIndexed.Store(complete)
+	if b.next, s.activityBegun = next, !complete; complete {
+		s.openActivity(&s.heads)
+		s.log.Info("the activity index is complete")
+	}
 	return complete, nil
+}
+
+// fill writes the next batch, and returns the key after it; nil at the end.
+func (b *activityBuild) fill(t *Tx) (next []byte, err error) {
+	const message = "indexing activity in the background"
+	switch threads := threadPrefix(threadCount); {
+	case b.next == nil:
+		t.overlay[activityAppliedKey], t.overlay[activityBegunKey] = nil, appliedValue(t.base.events)
+		return threadKey(threadCount), t.batch.DeleteRange(threadKey(activityEntry), threadKey(activityCrowdUser+1), nil)
+	case bytes.HasPrefix(b.next, threads):
+		t.s.logBuild(message, "threads", threads, b.next)
+		next, err = t.s.scanBatch(threads, b.next, 2, func(ids, _ []byte) { t.changeThread(engine.ID(ids), engine.ID(ids[idSize:])) })
+		if next == nil {
+			next = idKey(kindMention)
+		}
+		return next, err
+	}
+	t.s.logBuild(message, "mentions", []byte{kindMention}, b.next)
+	return t.s.scanBatch([]byte{kindMention}, b.next, 3, func(ids, v []byte) {
+		author, err := parseID(v)
+		t.note(err)
+		t.indexMention(engine.ID(ids), engine.ID(ids[idSize:]), engine.ID(ids[2*idSize:]), author)
+	})
 }
 
 // commitStep writes a batch without a sync: if a crash loses it, the work is done again.

@@ -18,6 +18,8 @@ import (
 //	f | user | 1 | ^message | 1   a mention by name: room, author
 //	g | room | root               the thread's head: its newest reply, and the state of each participant
 //	x                             the number of events in the log, if the index is complete (activity_build.go)
+//	y                             the same, while it is being built
+//	z                             the next key that the build reads
 //
 // A thread's participants are its users in the thread index, and the members of a direct room; a marker alone
 // does not make one. Events only note which threads they change. Sealing the batch then updates each head once,
@@ -34,6 +36,8 @@ const (
 	activityHead      = 'g'
 	activityCrowdUser = 'h'
 	activityApplied   = 'x'
+	activityBegun     = 'y'
+	activityPlace     = 'z'
 
 	maxParticipants = 64
 )

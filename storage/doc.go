@@ -93,7 +93,7 @@
 // running checksum (snapshot.go, snapshot_chunk.go). The other node writes them to tables in a
 // directory inside its data directory (snapshot_receiver.go, snapshot_tables.go). Pebble then
 // ingests these tables, together with a deletion of everything that was there before, in one
-// edit of its manifest.
+// edit of its manifest. A peer of the same version also gets the indexes (snapshot_indexes.go).
 //
 // A page of history is one scan over adjacent keys (view_history.go): a message, its winning
 // edit, its deletion and its counts of reactions lie side by side. keys.go has the table of

@@ -34,7 +34,9 @@ func (s *Store) Erase(ctx context.Context, order engine.ID, tell func(CheckProgr
 	defer s.erasing.Unlock()
 	x := &eraser{s: s, ctx: ctx, order: order, progress: progress{tell: tell}}
 	for err = errInstalled; errors.Is(err, errInstalled); {
-		err = x.run()
+		if err = x.run(); err != nil && s.installed.Load() != x.installed { // which also cancels the indexer
+			err = errInstalled
+		}
 	}
 	return x.Erased, err
 }

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -51,6 +52,7 @@ func Open(dir string, opts Options) (*Store, error) {
 		}
 		s.log.Error("the disk failed: no more writes until the store is opened again", "dir", dir, "err", err)
 	})
+	s.progress, s.repairBatch = opts.Progress, cmp.Or(opts.batch, repairBatch)
 	s.work.init()
 	s.engineActivity = core.NewActivitySource(activityIndex{s})
 	s.stall.memtable = opts.shares().memtable
@@ -69,7 +71,9 @@ func Open(dir string, opts Options) (*Store, error) {
 	}
 	s.guard.armed.Store(true)
 	s.startSettler()
+	s.turn <- struct{}{}
 	s.startActivityBuild()
+	<-s.turn
 	return s, nil
 }
 
@@ -89,7 +93,7 @@ func (s *Store) open(dir string, opts Options) (err error) {
 	if err := s.loadThreadRooms(); err != nil && !isDamage(err) { // else the repair builds the index anew
 		return err
 	} else if err != nil && !s.readOnly {
-		if err := s.db.Delete(threadKey(threadComplete), pebble.Sync); err != nil {
+		if err := s.db.DeleteRange(threadKey(repairPlace), threadKey(threadComplete+1), pebble.Sync); err != nil {
 			return err
 		}
 	}

@@ -29,9 +29,13 @@ type Options struct {
 	Now      func() time.Time // default time.Now; limits how often free space is checked
 	Rand     io.Reader        // source of a new store's origin; default crypto/rand
 	Logger   *slog.Logger     // default: none
+	// Progress, if set, is called between the batches of a long build of indexes, by the goroutine that is in
+	// Open or installs a snapshot. It must not use the store.
+	Progress func(step string)
 
 	restoring bool                   // set by a Restoration
 	unknown   func(engine.Kind) bool // for tests, which simulate an older version: event kinds to treat as unknown
+	batch     int                    // for tests: replaces repairBatch
 	access    access
 	lose      bool // a rebuild may leave out what is lost
 }

@@ -92,15 +92,13 @@ func (t *Tx) moveInIndex(room, before, after engine.ID) error {
 	return nil
 }
 
-// indexRooms builds the room index, which indexThreads has emptied.
-func (r *viewRepair) indexRooms() error {
-	return r.s.scan([]byte{kindRoomMember}, func(k key, v []byte) error {
-		role, err := parseRole(v)
-		if err == nil {
-			err = r.t.indexMember(k.ids[0], k.ids[1], role)
-		}
-		return r.changed(err)
-	})
+// indexRoom adds a membership to the room index.
+func (r *viewRepair) indexRoom(k key, v []byte) error {
+	role, err := parseRole(v)
+	if err != nil {
+		return err
+	}
+	return r.t.indexMember(k.ids[0], k.ids[1], role)
 }
 
 // roomIndex opens a user's part of the index.

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -34,6 +35,10 @@ func (s *Store) Search(ctx context.Context, q *engine.SearchQuery, reader engine
 	defer end()
 	page.Incomplete = !x.await(ctx, s.Position())
 	in, index, err := x.open()
+	if errors.Is(err, errInstalled) {
+		page.Incomplete = true
+		return page, nil
+	}
 	if err != nil {
 		return page, err
 	}

@@ -88,6 +88,8 @@ func (x *eraser) replaceSegments(index *indexer, marks staleMarks) error {
 	select {
 	case index.renew <- renewed:
 		index.rouse()
+	case <-index.ended:
+		return errInstalled
 	case <-x.ctx.Done():
 		return x.ctx.Err()
 	}
@@ -96,6 +98,8 @@ func (x *eraser) replaceSegments(index *indexer, marks staleMarks) error {
 		if err != nil {
 			return err
 		}
+	case <-index.ended:
+		return errInstalled
 	case <-x.ctx.Done():
 		return x.ctx.Err()
 	}

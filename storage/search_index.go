@@ -13,8 +13,8 @@ import (
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
-// The index belongs to this node alone: snapshots, dumps and rebuilds leave it out. The key
-// localSearch holds the version of the index.
+// The index belongs to this node alone: backups, dumps and rebuilds leave it out. A new node copies a
+// peer's (snapshot_indexes.go). The key localSearch holds the version of the index.
 const localSearch = "search"
 
 var searchPrefix = append([]byte{kindLocal}, localSearch+"/"...)
@@ -49,8 +49,12 @@ type indexer struct {
 	posts *recentPosts
 	renew chan chan error // asks for the tail to be read again: see search_erase.go
 
+	cancel context.CancelFunc
+	ended  chan struct{} // closed when its goroutines have ended
+
 	tables   sync.RWMutex // locked while a table is added, and the segments change with it
 	segments []*search.Segment
+	replaced bool       // by the index of a snapshot: the keys on disk are not those of the segments
 	merging  sync.Mutex // held by the goroutine that merges segments
 	merges   sync.WaitGroup
 
@@ -66,22 +70,50 @@ type indexer struct {
 
 // Index implements engine.Searcher.
 func (s *Store) Index() {
+	s.indexing.Lock()
+	defer s.indexing.Unlock()
+	if !s.readOnly && s.indexer.Load() == nil {
+		s.startIndexerLocked()
+	}
+}
+
+func (s *Store) startIndexerLocked() {
 	x := &indexer{
-		s: s, limit: s.searchMemory, wake: make(chan struct{}, 1), renew: make(chan chan error, 1),
+		s: s, limit: s.searchMemory, wake: make(chan struct{}, 1), renew: make(chan chan error, 1), ended: make(chan struct{}),
 		current: search.NewTail(), moved: make(chan struct{}), posts: newRecentPosts(s.searchMemory), imports: map[engine.Origin]uint64{},
 	}
-	if s.readOnly || !s.indexer.CompareAndSwap(nil, x) {
-		return
-	}
-	ctx, end, err := s.work.begin(context.Background())
+	ctx, cancel := context.WithCancel(context.Background())
+	x.cancel = cancel
+	s.indexer.Store(x)
+	ctx, end, err := s.work.begin(ctx)
 	if err != nil {
+		close(x.ended)
 		return
 	}
 	go func() {
 		defer end()
+		defer close(x.ended)
 		background.Enter()
 		x.run(ctx)
 	}()
+}
+
+// suspendIndexer ends the indexer. resume starts another, which continues whatever index is on disk then.
+func (s *Store) suspendIndexer() (resume func()) {
+	s.indexing.Lock()
+	x := s.indexer.Load()
+	if x == nil {
+		return s.indexing.Unlock
+	}
+	x.cancel()
+	<-x.ended
+	x.tables.Lock()
+	x.replaced = true
+	x.tables.Unlock()
+	return func() {
+		defer s.indexing.Unlock()
+		s.startIndexerLocked()
+	}
 }
 
 // Indexed implements engine.Searcher.
@@ -135,6 +167,9 @@ func (x *indexer) tails() []*search.Tail {
 func (x *indexer) open() (*search.Index, *iterator, error) {
 	x.tables.RLock()
 	defer x.tables.RUnlock()
+	if x.replaced {
+		return nil, nil, errInstalled
+	}
 	it, err := x.s.iter(searchPrefix)
 	if err != nil {
 		return nil, nil, err
@@ -158,6 +193,8 @@ func (x *indexer) await(ctx context.Context, p engine.Position) bool {
 		}
 		select {
 		case <-moved:
+		case <-x.ended:
+			return false
 		case <-ctx.Done():
 			return false
 		}

@@ -156,6 +156,9 @@ func (x *indexer) ingest(name string, write func(*sstable.Writer) (*search.Segme
 	}
 	x.tables.Lock()
 	defer x.tables.Unlock()
+	if x.replaced {
+		return errInstalled
+	}
 	if err := s.db.Ingest(context.Background(), []string{path}); err != nil {
 		return err
 	}

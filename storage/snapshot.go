@@ -108,19 +108,15 @@ func (s *snapshot) fill() error {
 	if err != nil {
 		return err
 	}
-	for ok := s.seek(it); ok && err == nil && len(s.out.buf) < s.size; ok = err == nil && skipLocal(it, it.Next()) {
+	for ok := skipLocal(it, seekAfter(it, s.last)); ok && err == nil && len(s.out.buf) < s.size; ok = err == nil && skipLocal(it, it.Next()) {
 		err = s.add(it)
 	}
 	return done(it, err)
 }
 
-// seek moves to the first key that has not been sent.
-func (s *snapshot) seek(it *pebble.Iterator) bool {
-	ok := it.SeekGE(s.last)
-	if ok && bytes.Equal(it.Key(), s.last) {
-		ok = it.Next()
-	}
-	return skipLocal(it, ok)
+// seekAfter moves to the first key after last, which may be empty.
+func seekAfter(it *pebble.Iterator, last []byte) bool {
+	return it.SeekGE(last) && (!bytes.Equal(it.Key(), last) || it.Next())
 }
 
 // skipLocal skips this node's own keys.

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -14,7 +15,7 @@ import (
 // install replaces all that is replicated by ingesting tables, in these steps:
 //
 //  1. Events of this node that the snapshot lacks are saved under local keys, and synced.
-//  2. Pebble ingests the tables: after a crash either all of them or none.
+//  2. Pebble ingests the tables, and those of the sender's indexes: after a crash either all of them or none.
 //  3. The saved events are appended again, and the local keys removed, in one batch.
 //     Views are derived from events of kinds that the sender did not know, and those that an
 //     older version may have left wrong are repaired (view_repair.go).
@@ -23,7 +24,7 @@ import (
 // After a crash that follows step 2, Open does step 3. Readers may briefly see the state between
 // 2 and 3; the position moves in 4. If 3 fails, readers fall back to the state before 2, as they
 // do when a commit fails.
-func (s *Store) install(p *preamble, paths []string) error {
+func (s *Store) install(p *preamble, paths []string, indexes *indexReceiver) error {
 	if err := s.writable(); err != nil {
 		return err
 	}
@@ -43,13 +44,25 @@ func (s *Store) install(p *preamble, paths []string) error {
 	if err := s.beforeInstall(int(p.format)); err != nil {
 		return err
 	}
-	return s.replace(paths)
+	if !indexes.complete {
+		return s.replace(paths)
+	}
+	defer s.suspendIndexer()()
+	clean := s.hasOnlyKeys()
+	if err := s.replace(slices.Concat(paths, indexes.tables.paths)); err != nil {
+		return err
+	}
+	if clean && len(indexes.erased) > 0 { // the disk has nothing but what the sender had after its erasure
+		_ = s.db.Set(localKey(localErased), indexes.erased, pebble.NoSync) // without it, the node erases again
+	}
+	return nil
 }
 
 // beforeInstall updates the node's own values. The sender may have erased less than this node, or more.
 func (s *Store) beforeInstall(format int) error {
 	s.installed.Add(1)
 	s.activityIndexed.Store(false)
+	s.activityBegun = false
 	t := newTx(s, s.heads)
 	defer t.close()
 	t.format = max(t.format, format)
@@ -58,7 +71,7 @@ func (s *Store) beforeInstall(format int) error {
 			t.markStale(o, seq)
 		}
 	}
-	if err := errors.Join(t.del(localKey(localApplied)), t.del(localKey(localErased)), t.seal()); err != nil {
+	if err := errors.Join(t.del(localKey(localApplied)), t.del(localKey(localErased)), t.del(threadKey(repairPlace)), t.del(threadKey(threadCompleteBefore)), t.seal()); err != nil {
 		return err
 	}
 	return s.db.Apply(t.batch, pebble.Sync)
@@ -77,6 +90,9 @@ func (s *Store) replace(paths []string) error {
 	}
 	s.cache.invalidateAll()
 	h, err := s.readHeads()
+	if rooms := s.loadThreadRooms(); err == nil && !isDamage(rooms) { // only the node's old index can be damaged
+		err = rooms
+	}
 	if err == nil {
 		err = s.finishInstall(&h)
 	}
@@ -89,6 +105,7 @@ func (s *Store) replace(paths []string) error {
 	s.cache.invalidateAll()
 	s.adopt(h)
 	s.indexer.Load().rouse()
+	s.startActivityBuild()
 	return before.Close()
 }
 
@@ -196,6 +213,11 @@ func (s *Store) appendCarried(h *heads) error {
 	for _, e := range events {
 		if _, _, err := t.Append(e); err != nil {
 			return err
+		}
+	}
+	for _, k := range []string{appliedKey, activityAppliedKey, activityBegunKey} {
+		if hasApplied(s.db, []byte(k), h.events) { // by the sender
+			t.overlay[k] = appliedValue(h.events + t.count)
 		}
 	}
 	if err := deleteCarried(t.batch); err != nil {

@@ -15,11 +15,12 @@ import (
 // time.
 type snapshotReceiver struct {
 	chunkVerifier
-	s      *Store
-	dir    string
-	tables *tables
-	err    error // of the first chunk that failed: later ones are refused
-	done   bool
+	s       *Store
+	dir     string
+	tables  *tables
+	indexes *indexReceiver
+	err     error // of the first chunk that failed: later ones are refused
+	done    bool
 }
 
 var _ engine.Seed = (*snapshotReceiver)(nil)
@@ -36,7 +37,7 @@ func (s *Store) Seed() (engine.Seed, error) {
 		return nil, fmt.Errorf("make seed directory: %w", err)
 	}
 	t := newTables(s.guard, dir, s.tables)
-	return &snapshotReceiver{chunkVerifier: newChunkVerifier(s.kinds(), t), s: s, dir: dir, tables: t}, nil
+	return &snapshotReceiver{chunkVerifier: newChunkVerifier(s.kinds(), t), s: s, dir: dir, tables: t, indexes: newIndexReceiver(s, dir)}, nil
 }
 
 // removeTempDirs deletes the temporary directories that a crash has left.
@@ -71,7 +72,15 @@ func (d *snapshotReceiver) write(chunk []byte) error {
 	if err := d.s.writable(); err != nil {
 		return err
 	}
-	return d.take(chunk)
+	if !d.complete() || !isIndexChunk(chunk) {
+		return d.take(chunk)
+	}
+	if x := d.indexes; x.err == nil && !x.complete {
+		if x.err = x.take(&d.in, chunk); x.err != nil {
+			d.s.log.Warn("the indexes of a snapshot are unusable: this node builds its own", "err", x.err)
+		}
+	}
+	return nil
 }
 
 // Install implements engine.Seed.
@@ -84,7 +93,7 @@ func (d *snapshotReceiver) Install() error {
 	case !d.complete():
 		return errors.New("install a snapshot: it is not complete")
 	}
-	if err := d.s.install(&d.preamble, d.tables.paths); err != nil {
+	if err := d.s.install(&d.preamble, d.tables.paths, d.indexes); err != nil {
 		return err
 	}
 	d.Discard()
@@ -98,6 +107,7 @@ func (d *snapshotReceiver) Discard() {
 	}
 	d.done = true
 	d.tables.abort()
+	d.indexes.tables.abort()
 	if err := d.s.guard.RemoveAll(d.dir); err != nil {
 		d.s.log.Warn("the files of a snapshot stay until the next start", "err", err)
 	}

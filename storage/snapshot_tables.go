@@ -19,6 +19,7 @@ import (
 type tables struct {
 	fs    vfs.FS
 	dir   string
+	name  string // prefix of the files
 	opts  sstable.WriterOptions
 	limit int  // bytes of keys and values in a table
 	plain bool // no range deletions: the caller excises the old keys
@@ -67,7 +68,7 @@ func (t *tables) open() error {
 	if t.w != nil {
 		return nil
 	}
-	path := t.fs.PathJoin(t.dir, fmt.Sprintf("%06d.sst", len(t.paths)))
+	path := t.fs.PathJoin(t.dir, fmt.Sprintf("%s%06d.sst", t.name, len(t.paths)))
 	f, err := createTable(t.fs, path)
 	if err != nil {
 		return fmt.Errorf("create table: %w", err)

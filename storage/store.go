@@ -36,6 +36,9 @@ type Store struct {
 	reader   sstable.ReaderOptions  // for the tables that Check reads without Pebble
 	hidden   func(engine.Kind) bool // kinds to treat as unknown; nil: none
 
+	progress    func(step string) // may be nil
+	repairBatch int
+
 	damagedBlocks damagedBlocks // in use when opened to rebuild or examine
 
 	// Read by all goroutines, written by the committer.
@@ -55,6 +58,7 @@ type Store struct {
 	corrupt    atomic.Uint64
 
 	indexer      atomic.Pointer[indexer] // of messages, for Search; nil: Index was not called
+	indexing     sync.Mutex              // held while the indexer is started or replaced
 	searchMemory int                     // bytes of a part of the index that is not on disk yet
 
 	tempDirs atomic.Uint64 // the number of temporary directories so far
@@ -62,6 +66,9 @@ type Store struct {
 	settler  settler
 
 	// Owned by the committer's Tx.
+	activityBegun bool // the activity index is being built, and its place is stored
+	buildLogged   time.Time
+
 	heads   heads
 	stall   stall
 	dropped uint64      // events appended when old versions were dropped last

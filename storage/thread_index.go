@@ -31,7 +31,8 @@ import (
 // a room has an aside, all its other posts are added, which needs no read.
 //
 // So the keys depend on the order of events, and are no views (I3). That also keeps them out of
-// snapshots, backups and the checks of older versions. The repair of views builds them anew.
+// backups and the checks of older versions. The repair of views builds them anew, unless a peer sends
+// them (snapshot_indexes.go).
 //
 // Rejected: counting replies when a page is read, which costs as much as the thread is long. A key in n
 // for every post of every room, which would slow down all posts.
@@ -46,7 +47,9 @@ const (
 	threadUser      = 'p'
 	threadReply     = 'r'
 	threadOfUser    = 'u'
-	threadComplete  = 'w' // versions without the room index use v
+	threadComplete  = 'w'
+
+	threadCompleteBefore = 'v' // of versions without the room index
 )
 
 func threadPrefix(kind byte, ids ...engine.ID) []byte {
@@ -277,25 +280,13 @@ func (t *Tx) indexFollow(e *engine.Event, p *engine.RecordSet) error {
 
 func threadIndexComplete(g getter) (bool, error) { return isPresent(g.get(threadKey(threadComplete))) }
 
-// indexThreads builds the thread index from the index of replies. replayFollow adds the followers.
-func (r *viewRepair) indexThreads() error {
-	lower, upper := bounds(append([]byte{kindLocal}, localThreads...))
-	it, err := r.s.within(lower, threadKey(threadComplete))
-	if err != nil {
+// indexReply adds an entry of the index of replies to the thread index. replayFollow adds the followers.
+func (r *viewRepair) indexReply(k key, _ []byte) error {
+	m, err := r.s.message(k.ids[0], k.ids[2])
+	if err != nil || m.posted == nil {
 		return err
 	}
-	if used := it.First(); done(it, nil) != nil || used { // a deleted range slows reads until it is compacted
-		if err := errors.Join(r.t.batch.DeleteRange(lower, upper, nil), r.commit()); err != nil {
-			return err
-		}
-	}
-	return r.s.scan([]byte{kindReply}, func(k key, _ []byte) error {
-		m, err := r.s.message(k.ids[0], k.ids[2])
-		if err == nil && m.posted != nil {
-			err = r.t.indexPost(m)
-		}
-		return r.changed(err)
-	})
+	return r.t.indexPost(m)
 }
 
 // replayFollow is indexFollow for an event of the log that has not been decoded.
@@ -303,5 +294,5 @@ func (r *viewRepair) replayFollow(e *engine.Event) error {
 	if !bytes.Contains(e.Data, []byte(engine.RecordThreadFollow)) || r.s.DecodePayload(e) != nil || e.Payload == nil {
 		return nil
 	}
-	return r.changed(r.t.indexFollow(e, e.Payload.(*engine.RecordSet)))
+	return r.t.indexFollow(e, e.Payload.(*engine.RecordSet))
 }

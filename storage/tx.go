@@ -249,6 +249,8 @@ func (t *Tx) Commit() error {
 	}
 	if t.s.activityIndexed.Load() {
 		t.overlay[activityAppliedKey] = appliedValue(t.base.events + t.count)
+	} else if t.s.activityBegun {
+		t.overlay[activityBegunKey] = appliedValue(t.base.events + t.count)
 	}
 	if err := t.seal(); err != nil {
 		return unavailable("the node could not write its batch", err)

@@ -51,16 +51,14 @@ func (t *Tx) setTargets(m *message, before, after []engine.ID) {
 	}
 }
 
-// indexMentions builds the index of mentions by author.
-func (r *viewRepair) indexMentions() error {
-	return r.s.scan([]byte{kindMention}, func(k key, v []byte) error {
-		author, err := parseID(v)
-		if err == nil {
-			r.t.indexMention(k.ids[0], k.ids[1], k.ids[2], author)
-			err = r.t.set(threadKey(threadMention, k.ids[0], k.ids[1], author, k.ids[2]), []byte{})
-		}
-		return r.changed(err)
-	})
+// indexMention adds a mention to the index by author.
+func (r *viewRepair) indexMention(k key, v []byte) error {
+	author, err := parseID(v)
+	if err != nil {
+		return err
+	}
+	r.t.indexMention(k.ids[0], k.ids[1], k.ids[2], author)
+	return r.t.set(threadKey(threadMention, k.ids[0], k.ids[1], author, k.ids[2]), []byte{})
 }
 
 // mentionRange selects the mentions of a user, or of the whole room, between two IDs and without them.

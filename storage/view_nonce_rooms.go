@@ -46,7 +46,9 @@ func (s *Store) compareNonces(h *heads) (err error) {
 		if changed, at, err = s.compareSome(h, at, nonceChanges); err != nil {
 			return err
 		}
-		total += changed
+		if total += changed; !bytes.Equal(at, noncesCompared) {
+			s.reportBuild("nonces", []byte{kindNonce}, at)
+		}
 	}
 	if total > 0 {
 		s.log.Info("a nonce counts in one room only: messages that another room's nonce had hidden are shown", "changed", total)

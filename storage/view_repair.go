@@ -24,16 +24,22 @@ import (
 //
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
-// those of a snapshot. The repair scans the log, reads no posts but replies, and is idempotent: after a
-// crash it starts again. Every other start, also after a crash, costs two look-ups.
+// those of a snapshot that comes without indexes. The repair runs only the steps that the other version
+// lacks, and continues after a crash (view_repair_steps.go). Every other start costs a few look-ups.
 //
-// A new view that depends on events of released kinds needs a step here, and another name for
-// localApplied.
+// A new view that depends on events of released kinds needs a step there, another name for localApplied,
+// and a case in completeRelease.
 const localApplied = "applied.5"
 
 var appliedKey = string(localKey(localApplied))
 
 func appliedValue(events uint64) []byte { return binary.BigEndian.AppendUint64(nil, events) }
+
+// hasApplied reports whether a key is readable, and holds a number of events.
+func hasApplied(r pebble.Reader, key []byte, events uint64) bool {
+	v, err := getOf(r, key)
+	return err == nil && bytes.Equal(v, appliedValue(events))
+}
 
 // otherVersionWrote reports whether the views need the repair.
 func otherVersionWrote(r pebble.Reader, events uint64) (bool, error) {
@@ -73,7 +79,7 @@ func (s *Store) repairViews(h *heads) error {
 	}
 	indexed, err := threadIndexComplete(s)
 	if needed || !indexed || isDamage(err) {
-		r := &viewRepair{s: s, h: h, t: newTx(s, *h), interrupted: map[engine.ID]bool{}}
+		r := &viewRepair{s: s, h: h, t: newTx(s, *h)}
 		err = r.run()
 		r.t.close()
 		s.cache.invalidateAll()
@@ -94,96 +100,29 @@ func isDamage(err error) bool {
 	return pebble.IsCorruptionError(err) || errors.Is(err, errRecord) || errors.Is(err, errKey)
 }
 
-// viewRepair is one run of the repair.
-type viewRepair struct {
-	s *Store
-	h *heads
-	t *Tx
-
-	interrupted map[engine.ID]bool // messages
-}
-
-const repairBatch = 4096 // keys
-
-func (r *viewRepair) run() error {
-	if err := r.indexThreads(); err != nil {
-		return err
-	}
-	if err := r.indexMentions(); err != nil {
-		return err
-	}
-	if err := r.indexRooms(); err != nil {
-		return err
-	}
-	if err := r.eachEvent(r.replayRegister); err != nil {
-		return err
-	}
-	if len(r.interrupted) > 0 {
-		if err := r.eachEvent(r.replayEdit); err != nil {
+// inlineEvents returns a step that calls fn for all events but posts. Their payloads are not decoded.
+func inlineEvents(fn func(*engine.Event) error) func(key, []byte) error {
+	return func(_ key, entry []byte) error {
+		_, e, err := parseEntry(entry)
+		if e == nil {
 			return err
 		}
+		return fn(e)
 	}
-	if err := r.commit(); err != nil {
-		return err
-	}
-	if err := errors.Join(r.s.scan([]byte{kindFiles}, r.files), r.s.scan([]byte{kindDefault}, r.defaultRoom)); err != nil {
-		return err
-	}
-	r.t.note(r.t.set(threadKey(threadComplete), []byte{}))
-	r.t.note(r.t.set([]byte(activityAppliedKey), appliedValue(r.h.events)))
-	r.t.note(r.t.del(localKey(localNonces)))
-	r.t.note(r.t.set(localKey(localApplied), appliedValue(r.h.events)))
-	if err := r.commit(); err != nil || !r.s.threadRooms.any.Load() {
-		return err
-	}
-	// Large write-ahead logs would hide missing tables from compareTables. Nothing waits for the flush:
-	// Pebble retries it for as long as tables cannot be written.
-	_, err := r.s.db.AsyncFlush()
-	return err
-}
-
-func (r *viewRepair) commit() error {
-	err := r.s.commitInstall(r.t, r.h)
-	r.t.close()
-	r.t = newTx(r.s, *r.h)
-	return err
-}
-
-// changed takes the result of a change, and commits a full batch.
-func (r *viewRepair) changed(err error) error {
-	if err != nil || len(r.t.overlay) < repairBatch {
-		return err
-	}
-	return r.commit()
-}
-
-// eachEvent calls fn for all events but posts. Their payloads are not decoded.
-func (r *viewRepair) eachEvent(fn func(*engine.Event) error) error {
-	it, err := iterOf(r.s.db, []byte{kindLog})
-	if err != nil {
-		return err
-	}
-	for ok := it.First(); ok && err == nil; ok = it.Next() {
-		var e *engine.Event
-		if _, e, err = parseEntry(it.Value()); e != nil {
-			err = fn(e)
-		}
-	}
-	return done(it, err)
 }
 
 // replayRegister derives an event again if its register may have been dropped.
 func (r *viewRepair) replayRegister(e *engine.Event) error {
 	switch {
 	case (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil:
-		return r.changed(r.t.derive(e))
+		return r.t.derive(e)
 	case (e.Kind == engine.KindRoomCreated || e.Kind == engine.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
-		return r.changed(r.t.noteName(e))
+		return r.t.noteName(e)
 	case e.Kind == engine.KindRecordSet:
 		return r.replayFollow(e)
 	case e.Kind == engine.KindEdited && bytes.Contains(e.Data, []byte(engine.StreamInterrupted)) && r.s.DecodePayload(e) == nil:
 		if p, ok := e.Payload.(*engine.Edited); ok && p.End == engine.StreamInterrupted {
-			r.interrupted[p.Message] = true
+			return r.t.set(threadKey(repairInterrupted, p.Message), []byte{})
 		}
 	}
 	return nil
@@ -194,10 +133,14 @@ func (r *viewRepair) replayEdit(e *engine.Event) error {
 	if e.Kind != engine.KindEdited || r.s.DecodePayload(e) != nil {
 		return nil
 	}
-	if p, ok := e.Payload.(*engine.Edited); !ok || !r.interrupted[p.Message] {
+	p, ok := e.Payload.(*engine.Edited)
+	if !ok {
 		return nil
 	}
-	return r.changed(r.t.derive(e))
+	if interrupted, err := isPresent(r.t.get(threadKey(repairInterrupted, p.Message))); !interrupted {
+		return err
+	}
+	return r.t.derive(e)
 }
 
 // files releases a record of files that nothing needs.
@@ -211,7 +154,7 @@ func (r *viewRepair) files(k key, v []byte) error {
 	if err != nil || !stale {
 		return err
 	}
-	return r.changed(r.t.release(k.build(), v))
+	return r.t.release(k.build(), v)
 }
 
 func (r *viewRepair) defaultRoom(k key, _ []byte) error {
@@ -219,7 +162,7 @@ func (r *viewRepair) defaultRoom(k key, _ []byte) error {
 	if err != nil || room.open() {
 		return err
 	}
-	return r.changed(r.t.del(k.build()))
+	return r.t.del(k.build())
 }
 
 // isDeleted reports whether a message or its room is deleted. For an avatar both IDs are its owner's.

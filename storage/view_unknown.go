@@ -66,7 +66,9 @@ func (s *Store) deriveKind(kind engine.Kind, h *heads) (total int, err error) {
 			return total, err
 		}
 		total += n
-		at = notes[len(notes)-1].build()
+		if at = notes[len(notes)-1].build(); len(notes) == deriveBatch {
+			s.reportBuild("new events", prefix, at)
+		}
 	}
 }
 

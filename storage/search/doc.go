@@ -25,7 +25,7 @@
 //
 // The committer only leaves its newest posts for the indexer, which spares it the disk. The indexer
 // of package storage follows the log, never ahead of the sync, and adds each post and edit to a Tail
-// in memory. Events that arrive late, an installed snapshot and a store without an index are no
+// in memory. Events that arrive late, and a snapshot or store without an index, are no
 // special cases: they are log that has not been read. The indexer sleeps until some hundred events
 // wait, or somebody searches; a search waits until the index has reached the store's position.
 //
