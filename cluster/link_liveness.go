@@ -15,7 +15,7 @@ const (
 	// linkTimeout is how long a read may wait on a fast network, and maxLinkTimeout on any.
 	linkTimeout, maxLinkTimeout = 4 * time.Second, 30 * time.Second
 	// writeTimeout is for a peer that sends heartbeats and reads nothing. It may be installing a snapshot.
-	writeTimeout = installTimeout
+	writeTimeout = 5 * time.Minute
 )
 
 var (

@@ -28,6 +28,7 @@ type outbox struct {
 	written     uint64          // this node's last event, when a chunk was sent
 	writtenAt   time.Time       // when that last changed
 	asked       bool            // the peer has requested a snapshot
+	indexes     string          // the version of those that it takes with the snapshot
 }
 
 // send queues a small frame that must arrive.

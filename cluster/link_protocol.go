@@ -23,7 +23,7 @@ import (
 //	relay {typing or signal}                    <->
 //	roster {...}                                <->   when it changes
 //	floor                                       <->   when there is a new one
-//	snapshot {}                                  ->   "send me all that you have"
+//	snapshot index version?                      ->   "send me all that you have"
 //	                                            <-    chunks, then an empty one
 //
 // The dialler sends hello first, and the listener answers only a node of its cluster. On a
@@ -59,7 +59,7 @@ const (
 	framePresence frameKind = 5  // begin, 1 or 0; then 16 bytes of ID and a byte of status for each user
 	frameRelay    frameKind = 6  // peering.Relay
 	frameRoster   frameKind = 7  // roster
-	frameSnapshot frameKind = 8  // no body
+	frameSnapshot frameKind = 8  // the version of the indexes that may follow the snapshot, or no body
 	frameChunk    frameKind = 9  // a chunk of a snapshot; an empty one is the end, or means that there is none
 	frameFloor    frameKind = 10 // the text of a position (floor.go)
 )

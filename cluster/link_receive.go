@@ -34,7 +34,7 @@ func (l *link) receive(b []byte) error {
 	case frameRoster:
 		return l.roster(body)
 	case frameSnapshot:
-		return l.snapshotRequested()
+		return l.snapshotRequested(string(body))
 	case frameChunk:
 		return l.cluster.receiveChunk(l, body)
 	case frameFloor:

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -25,8 +26,6 @@ const (
 	// maxChunkRest at most: on a slow network it waits for the peer most of the time anyway.
 	chunkRest    = 3
 	maxChunkRest = 10 * time.Millisecond
-	// installTimeout bounds the installation of a received snapshot.
-	installTimeout = 5 * time.Minute
 )
 
 // snapshotTransfer is a snapshot that this node is receiving. Meanwhile it requests no events.
@@ -115,7 +114,7 @@ func (c *Cluster) askSnapshot(s *snapshotTransfer) {
 	}
 	l := s.from
 	c.log.Info("far behind: taking a snapshot", "from", l.peer, "behind", l.peerStatus.Load().position.Behind(c.store.Position()))
-	l.send([]byte{byte(frameSnapshot)})
+	l.send(append([]byte{byte(frameSnapshot)}, peering.SeedIndexVersion(receiver)...))
 }
 
 // receiveChunk handles the next chunk of a snapshot; an empty one is the end.
@@ -144,9 +143,8 @@ func (c *Cluster) receiveChunk(l *link, body []byte) error {
 }
 
 func (c *Cluster) install(s *snapshotTransfer) {
-	ctx, cancel := context.WithTimeout(context.Background(), installTimeout)
-	defer cancel()
-	err := c.engine.Install(ctx, s.receiver)
+	// No timeout: building indexes takes as long as the history is, and the receiver must outlive that.
+	err := c.engine.Install(context.Background(), s.receiver)
 	if err == nil {
 		c.snapshotsTaken.Add(1)
 		c.log.Info("snapshot installed", "from", s.from.peer, "bytes", s.bytes, "took", time.Since(s.since).Round(time.Millisecond))
@@ -174,9 +172,9 @@ func (c *Cluster) endSnapshot(s *snapshotTransfer, err error) {
 }
 
 // snapshotRequested handles a peer's request for a snapshot.
-func (l *link) snapshotRequested() error {
+func (l *link) snapshotRequested(indexes string) error {
 	l.mu.Lock()
-	l.out.asked = true
+	l.out.asked, l.out.indexes = true, indexes
 	l.mu.Unlock()
 	l.nudge()
 	return nil
@@ -186,13 +184,13 @@ func (l *link) snapshotRequested() error {
 // more. The peer's reading sets the pace, and the posts of this node.
 func (l *link) writeChunk() bool {
 	l.mu.Lock()
-	requested := l.out.asked
+	requested, indexes := l.out.asked, l.out.indexes
 	l.mu.Unlock()
 	if !requested {
 		return false
 	}
 	defer l.rest(time.Now())
-	b, err := l.nextChunk()
+	b, err := l.nextChunk(indexes)
 	if err != nil {
 		l.dropSnapshot()
 		if !errors.Is(err, io.EOF) {
@@ -218,14 +216,18 @@ func (l *link) rest(begun time.Time) {
 	}
 }
 
-func (l *link) nextChunk() (b []byte, err error) {
+func (l *link) nextChunk(indexes string) (b []byte, err error) {
 	if l.out.snapshot == nil { // only the writer uses it
 		if l.out.snapshot, err = l.cluster.store.Snapshot(); err != nil {
 			l.out.snapshot = nil
 			return nil, err
 		}
 	}
-	return l.out.snapshot.Next()
+	b, err = l.out.snapshot.Next()
+	if s, ok := l.out.snapshot.(peering.IndexedSnapshot); ok && errors.Is(err, io.EOF) && s.IndexVersion() == indexes {
+		return peering.NextIndex(s, l.cluster.log)
+	}
+	return b, err
 }
 
 func (l *link) dropSnapshot() {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/parts"
 	"github.com/klatch-chat/klatch/internal/retry"
@@ -24,6 +25,8 @@ import (
 //
 //	parts/ID/N      chunks of an engine.Snapshot, each after its length (uvarint); one S2 block
 //	snapshots/ID    the manifest in JSON; written last, when the parts have been read back
+//
+// The last parts have the indexes. Releases that do not know them read only the others, and remove all.
 const (
 	partsDir     = "parts/"
 	manifestsDir = "snapshots/"
@@ -36,6 +39,9 @@ type manifest struct {
 	Version string    `json:"version"` // of the program
 	Parts   []string  `json:"parts"`   // the SHA-256 of each
 	Floors  []string  `json:"floors"`
+	// Indexes is Parts for the chunks of a peering.IndexedSnapshot.
+	Indexes      []string `json:"indexes,omitempty"`
+	IndexVersion string   `json:"index_version,omitempty"`
 	// Erased is set if the store was erased, and padding lies between Erased.Last and Mark.
 	Erased erasure `json:"erased,omitzero"`
 	// Order is the latest erasure that the writer knew, whether or not it had erased.
@@ -159,11 +165,18 @@ func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgen
 		}
 		last = time.Now()
 	}
-	err = parts.Write(func() ([]byte, error) { rest(); return snapshot.Next() }, func(part []byte) error {
-		packed := s2.Encode(nil, part)
-		m.Parts = append(m.Parts, digest(packed))
-		return n.cfg.Objects.Put(ctx, m.part(len(m.Parts)-1), packed)
-	})
+	write := func(next func() ([]byte, error), digests *[]string) error {
+		return parts.Write(func() ([]byte, error) { rest(); return next() }, func(part []byte) error {
+			packed := s2.Encode(nil, part)
+			*digests = append(*digests, digest(packed))
+			return n.cfg.Objects.Put(ctx, m.part(len(m.Parts)+len(m.Indexes)-1), packed)
+		})
+	}
+	err = write(snapshot.Next, &m.Parts)
+	if s, ok := snapshot.(peering.IndexedSnapshot); ok && err == nil {
+		m.IndexVersion = s.IndexVersion()
+		err = write(func() ([]byte, error) { return peering.NextIndex(s, n.log) }, &m.Indexes)
+	}
 	if err != nil {
 		return m, err
 	}
@@ -219,6 +232,35 @@ func eachChunk(part []byte, take func([]byte) error) error {
 	return err
 }
 
+const downloadLogEvery = 5 * time.Second
+
+// download writes a snapshot to a seed, with the indexes if they are of its version and readable.
+func (n *Node) download(ctx context.Context, m manifest, seed engine.Seed) error {
+	needed, taken, logged := len(m.Parts), 0, time.Now()
+	if m.IndexVersion == peering.SeedIndexVersion(seed) {
+		m.Parts = slices.Concat(m.Parts, m.Indexes)
+	}
+	err := parts.Read(ctx, len(m.Parts), 1, func(ctx context.Context, i int) ([]byte, error) {
+		return n.readPart(ctx, m, i)
+	}, func(part []byte) error {
+		if err := eachChunk(part, seed.Write); errors.Is(err, engine.ErrUnavailable) {
+			return err
+		} else if err != nil { // not the disk: a later version's, perhaps
+			return fmt.Errorf("%w: %w", errUnreadable, err)
+		}
+		if taken++; time.Since(logged) >= downloadLogEvery {
+			logged = time.Now()
+			n.log.Info("receiving a snapshot", "snapshot", m.ID, "percent", 100*taken/len(m.Parts))
+		}
+		return nil
+	})
+	if taken >= needed && errors.Is(err, errUnreadable) {
+		n.log.Warn("the indexes of a snapshot are unusable: this node builds its own", "snapshot", m.ID, "err", err)
+		return nil
+	}
+	return err
+}
+
 // install replaces the store's data with a snapshot.
 func (n *Node) install(ctx context.Context, m manifest) error {
 	start := time.Now()
@@ -227,13 +269,7 @@ func (n *Node) install(ctx context.Context, m manifest) error {
 		return err
 	}
 	defer seed.Discard()
-	if err := n.readSnapshot(retry.Long(ctx, n.logRetry), m, func(chunk []byte) error {
-		err := seed.Write(chunk)
-		if err != nil && !errors.Is(err, engine.ErrUnavailable) { // not the disk: a later version's, perhaps
-			err = fmt.Errorf("%w: %w", errUnreadable, err)
-		}
-		return err
-	}); err != nil {
+	if err := n.download(retry.Long(ctx, n.logRetry), m, seed); err != nil {
 		return err
 	}
 	n.adopt(checkpoint{Position: m.Position}) // first, or the shipper would send it all back

@@ -16,3 +16,19 @@ func TestSnapshotOutlastsStalls(t *testing.T) {
 		}
 	}
 }
+
+// TestDamagedIndexes: a snapshot is still of use without its indexes.
+func TestDamagedIndexes(t *testing.T) {
+	s := newSite(t, 1)
+	first := s.add(frequentSnapshots)
+	c := first.newChat()
+	s.trimmed(first, c)
+	first.Stop()
+	for _, m := range s.objects.manifests() {
+		if len(m.Indexes) == 0 {
+			t.Fatal("a snapshot has no indexes")
+		}
+		s.objects.flipByte(m.part(len(m.Parts)))
+	}
+	s.add().has(c)
+}
