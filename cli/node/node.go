@@ -62,6 +62,8 @@ type node struct {
 	webhooks    webhooks
 	backup      *continuous.Service // nil: none
 
+	longStart longStart
+
 	hangups <-chan os.Signal // each reloads the configuration; may be nil
 	manager *serviceManager  // nil: no service manager
 

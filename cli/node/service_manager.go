@@ -43,6 +43,12 @@ func openServiceManager() (m *serviceManager, err error) {
 	return m, err
 }
 
+func (m *serviceManager) starting(n *node, status string) {
+	if m != nil {
+		m.logError(n.log, m.notifier.Starting(status, startExtension))
+	}
+}
+
 func (m *serviceManager) ready(n *node) {
 	if m == nil {
 		return

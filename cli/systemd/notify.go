@@ -31,6 +31,11 @@ func NewNotifier(getenv func(string) string) (*Notifier, error) {
 	return &Notifier{conn}, nil
 }
 
+// Starting reports that the start makes progress, and must not time out within the given time.
+func (n *Notifier) Starting(status string, extension time.Duration) error {
+	return n.send(fmt.Sprintf("EXTEND_TIMEOUT_USEC=%d", extension.Microseconds()), "STATUS="+oneLine(status))
+}
+
 // Ready reports that the service is ready, after its start and after each Reloading.
 func (n *Notifier) Ready(status string) error {
 	return n.send("READY=1", "STATUS="+oneLine(status))

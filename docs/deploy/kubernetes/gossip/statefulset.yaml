@@ -66,7 +66,7 @@ spec:
             - name: gossip
               containerPort: 7946
               protocol: UDP
-          # The first start after an upgrade may scan the whole log.
+          # Releases up to v0.5.0 do not respond while they build indexes.
           startupProbe:
             httpGet:
               path: /healthz
