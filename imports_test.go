@@ -183,7 +183,7 @@ var star = []room{
 		reason: "klatch admin asks a node over its socket or by its URL: it opens none"},
 	{dir: "cli/nodetest", may: []string{"engine", "storage"},
 		reason: "it is for tests alone, also for those of the parts that it would import"},
-	{dir: "cli", may: []string{"engine", "engine/client", "cluster", "bench", "internal/company", "internal/company/seed", "cli/terminal", "cli/version", "cli/config", "cli/control", "cli/node", "cli/admin", "internal/background"},
+	{dir: "cli", may: []string{"engine", "engine/client", "cluster", "bench", "internal/company", "internal/company/seed", "cli/terminal", "cli/version", "cli/config", "cli/control", "cli/node", "cli/admin", "internal/background", "internal/features"},
 		reason: "cli is the tree of commands; nobody imports it"},
 }
 

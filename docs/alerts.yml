@@ -16,12 +16,20 @@ groups:
           summary: "{{ $labels.instance }} does not serve its metrics"
           runbook_url: troubleshooting.md#a-node-does-not-respond
       - alert: KlatchNotReady
-        expr: klatch_ready == 0
+        expr: klatch_problem{problem="not_ready"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} lives but wants no traffic"
           runbook_url: troubleshooting.md#a-node-is-not-ready
+      - alert: KlatchProblem
+        # The problems that no other rule covers.
+        expr: klatch_problem{problem=~"certificate_.*|cpu_busy|memory_low|posts_slow|writes_stalled|backup_old|settings_differ|provider_failing|livekit_failing"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has the problem {{ $labels.problem }}: klatch health prints its remedy"
+          runbook_url: troubleshooting.md#troubleshooting
       - alert: KlatchRestarts
         expr: changes(process_start_time_seconds{job="klatch"}[1h]) > 3
         for: 0m
@@ -30,24 +38,24 @@ groups:
           summary: "{{ $labels.instance }} was started {{ $value }} times within an hour"
           runbook_url: troubleshooting.md#a-node-starts-again-and-again
       - alert: KlatchDescriptors
-        expr: process_open_fds{job="klatch"} / process_max_fds{job="klatch"} > 0.85
+        expr: klatch_problem{problem="descriptors_low"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its descriptors open"
+          summary: "{{ $labels.instance }} has over 85% of its descriptors open"
           runbook_url: troubleshooting.md#descriptors-run-out
       - alert: KlatchVersions
-        expr: count(count by (version) (klatch_build_info)) > 1
+        expr: max(klatch_problem{problem="versions_differ"}) == 1
         for: 6h
         labels: {severity: info}
         annotations:
-          summary: "{{ $value }} versions of klatch have run beside each other for hours"
+          summary: "several versions of klatch have run beside each other for hours"
           runbook_url: troubleshooting.md#several-versions-run
 
   - name: klatch-storage
     rules:
       - alert: KlatchDiskFailed
-        expr: klatch_storage_failed == 1
+        expr: klatch_problem{problem="disk_failed"} == 1
         for: 0m
         labels: {severity: critical}
         annotations:
@@ -61,11 +69,11 @@ groups:
           summary: "{{ $labels.instance }} has not erased deleted content for {{ $value | humanizeDuration }}"
           runbook_url: troubleshooting.md#erasure-is-late
       - alert: KlatchBackupLate
-        expr: klatch_backup_lag_seconds > 180
+        expr: klatch_problem{problem="backup_late"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the backup of {{ $labels.instance }} lacks the writes of {{ $value | humanizeDuration }}"
+          summary: "the backup of {{ $labels.instance }} lacks the writes of several minutes"
           runbook_url: troubleshooting.md#the-backup-is-late
       - alert: KlatchBackupStopped
         expr: count by (job) (max_over_time(klatch_backup_lag_seconds[1d])) unless count by (job) (klatch_backup_lag_seconds)
@@ -75,14 +83,14 @@ groups:
           summary: "no node of {{ $labels.job }} runs the continuous backup any more"
           runbook_url: troubleshooting.md#the-backup-is-late
       - alert: KlatchBackupIncomplete
-        expr: klatch_backup_failing + klatch_backup_missing_files > 0
+        expr: klatch_problem{problem="backup_failing"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "the backup of {{ $labels.instance }} lacks files, or is failing"
           runbook_url: troubleshooting.md#the-backup-is-late
       - alert: KlatchRefusesWrites
-        expr: klatch_storage_refusing_writes == 1
+        expr: klatch_problem{problem=~"writes_refused|disk_failed"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -103,11 +111,11 @@ groups:
           summary: "{{ $labels.instance }} read damaged data from its disk"
           runbook_url: troubleshooting.md#data-on-disk-is-damaged
       - alert: KlatchDiskFull
-        expr: klatch_storage_free_bytes > 0 and klatch_storage_free_bytes < 2e9
+        expr: klatch_problem{problem="disk_low"} == 1
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "the disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
+          summary: "the disk of {{ $labels.instance }} has less than 2 GB left"
           runbook_url: troubleshooting.md#the-disk-fills-up
       - alert: KlatchDiskFillsUp
         expr: klatch_storage_free_bytes > 0 and predict_linear(klatch_storage_free_bytes[6h], 86400) < 0
@@ -221,11 +229,11 @@ groups:
   - name: klatch-webhooks
     rules:
       - alert: KlatchWebhookFailing
-        expr: klatch_outgoing_webhooks_failing > 0
+        expr: klatch_problem{problem="webhook_failing"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot deliver the events of {{ $value }} outgoing webhooks"
+          summary: "{{ $labels.instance }} cannot deliver the events of an outgoing webhook"
           runbook_url: troubleshooting.md#a-webhook-fails
       - alert: KlatchWebhookSkipped
         expr: increase(klatch_outgoing_webhook_skipped_total[1h]) > 0

@@ -4159,6 +4159,8 @@ type Standing = core.Standing
 //		Hidden    uint64 // messages hidden because they repeat the nonce of an earlier one
 //
 //		Consumers []ConsumerStats // those that are started on this node
+//
+//		PostTime Distribution // seconds from the start of a post to its result, with its hook, queue and write concern
 //	}
 type Stats = core.Stats
 

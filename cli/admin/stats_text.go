@@ -86,6 +86,7 @@ func statsText(s *seenStats, r statsRates) string {
 	)
 	s.writeCaches(&b, r)
 	s.writeMembers(&b)
+	writeRecent(&b, s.LastMinute)
 	return b.String()
 }
 

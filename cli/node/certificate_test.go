@@ -22,11 +22,16 @@ import (
 // writePair writes a self-signed certificate with a serial number.
 func writePair(t *testing.T, c config.Config, serial int64) {
 	t.Helper()
+	writePairUntil(t, c, serial, time.Now().Add(time.Hour))
+}
+
+func writePairUntil(t *testing.T, c config.Config, serial int64, until time.Time) {
+	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(serial), NotAfter: time.Now().Add(time.Hour),
+	template := &x509.Certificate{SerialNumber: big.NewInt(serial), NotAfter: until,
 		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
 	cert, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {

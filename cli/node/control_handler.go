@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -39,6 +40,8 @@ type controlHandler struct {
 	opened  chan struct{}                // closed then
 	backups *backupHandler
 	exports atomic.Int32 // running ones that copy files
+
+	problems atomic.Pointer[problems.Monitor] // nil until the API is open
 }
 
 var errNoCluster = errors.New("this node is not in a cluster: it was started with neither --cluster-addr nor --join")
@@ -50,6 +53,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /node", h.node)
 	mux.HandleFunc("GET /health", h.health)
+	mux.HandleFunc("GET /problems", h.listProblems)
 	mux.HandleFunc("GET /export", h.withData(h.export))
 	mux.HandleFunc("POST /backup", h.withData(h.backups.ServeHTTP))
 	mux.HandleFunc("POST /backup/done", h.backupDone)

@@ -396,6 +396,7 @@ func TestForwardedConnection(t *testing.T) {
 // Two whole nodes, as serve opens them, have tunnels between them until they end.
 func TestNodesHaveTunnels(t *testing.T) {
 	a, _ := startNode(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0"})
+	a.diagnosis.stop() // it would open a tunnel of its own
 	b, _ := startNode(t, t.TempDir(), values{"join": a.members.Addr()})
 	owner, err := engine.ParseOrigin(b.members.Node())
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -33,6 +34,8 @@ type identityProvider struct {
 	name   string
 	rules  config.OIDCRules
 	engine *core.Engine
+
+	credentials feature.Attempts // whether the provider accepts the client's ID and secret
 }
 
 // openProvider returns nil if there is no provider.
@@ -52,7 +55,7 @@ func (n *node) openProvider(e *core.Engine, c config.OIDC, rules config.OIDCRule
 		Rules: oidc.Rules{Domains: rules.Domains, Claims: oidcClaims(rules.Claims), Admins: oidcClaims(rules.Admins)},
 	})
 	n.close = append(n.close, p.Close)
-	return &identityProvider{p, c.Name, rules, e}
+	return &identityProvider{Provider: p, name: c.Name, rules: rules, engine: e}
 }
 
 func oidcClaims(list []config.OIDCClaim) (claims []oidc.Claim) {
@@ -91,6 +94,11 @@ func (p *identityProvider) ask(ctx context.Context, request func(context.Context
 		return engine.ProvidedUser{}, err
 	}
 	u, err := request(claimcheck.With(ctx, claims))
+	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok && (refusal.ErrorCode == "invalid_client" || refusal.ErrorCode == "unauthorized_client") {
+		p.credentials.Note(p.engine.Now(), errors.New("the provider does not accept the client's ID and secret"))
+	} else if err == nil {
+		p.credentials.Note(p.engine.Now(), nil)
+	}
 	user := engine.ProvidedUser{
 		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name, VerifiedEmail: u.VerifiedEmail,
 		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly, UncheckedEmail: u.UncheckedEmail,

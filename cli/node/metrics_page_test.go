@@ -23,6 +23,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/socketio/redisadapter"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -42,7 +43,7 @@ Prometheus reads these from ` + "`/metrics`" + ` on ` + "`--ops-addr`" + `, with
 `
 
 // openLabels have values that no table could list.
-var openLabels = []string{"consumer", "peer", "origin", "route", "method", "status", "version", "revision", "go"}
+var openLabels = []string{"problem", "consumer", "peer", "origin", "route", "method", "status", "version", "revision", "go"}
 
 func metricsPage(t *testing.T) string {
 	t.Helper()
@@ -112,6 +113,7 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 		&collector[erasure.Stats]{func() erasure.Stats { return erasure.Stats{} }, erasureMetrics},
 		&collector[continuous.Stats]{func() continuous.Stats { return continuous.Stats{} }, backupMetrics},
 		&collector[listen.Stats]{func() listen.Stats { return listen.Stats{} }, queueMetrics},
+		&collector[problems.Report]{func() problems.Report { return problems.Report{} }, problemMetrics},
 	)
 	return r
 }

@@ -60,6 +60,7 @@ type node struct {
 	setup       string // the first administrator's invite; empty: there is an administrator
 	reload      *reloader
 	webhooks    webhooks
+	diagnosis   *diagnosis
 	backup      *continuous.Service // nil: none
 
 	longStart longStart

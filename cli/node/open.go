@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -114,13 +115,16 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if n.backup != nil {
 		metrics.MustRegister(&collector[continuous.Stats]{n.backup.Stats, backupMetrics})
 	}
-	handler, err := n.newAPI(c, e, l, served, forward, newRequestMetrics(metrics), stats)
+	stats.meter = &loadMeter{stats: stats, requests: newRequestMetrics(metrics), frames: l.native.Stats, cores: usableCores}
+	handler, err := n.newAPI(c, e, l, served, forward, stats.meter.requests, stats)
 	if err != nil {
 		return err
 	}
 	stats.answers = handler.Stats
-	n.control.openAdmin(handler.Operator())
 	n.close = append(n.close, handler.Close)
+	n.startDiagnosis(c, certificates, stats.meter)
+	metrics.MustRegister(&collector[problems.Report]{n.diagnosis.monitor.Own, problemMetrics})
+	n.control.openAdmin(handler.Operator())
 	metrics.MustRegister(&collector[api.Stats]{handler.Stats, responseMetrics}, &collector[files.Stats]{uploads.Stats, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{e.Stats(), handler.Stats()} }, limitMetrics})
 	metrics.MustRegister(n.featureMetrics((*core.Engine)(e))...)
@@ -131,6 +135,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		server := listen.NewServer(handler, certificates.config, log)
 		n.public.Queue(server, listen.BoundsFor(allFor(clientDescriptors(&c, n.descriptors)), l.websockets), log)
 		metrics.MustRegister(&collector[listen.Stats]{n.public.Stats, queueMetrics})
+		stats.meter.watchQueue(n.public)
 		n.public.Start(server)
 		certificates.start()
 	}
@@ -138,6 +143,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		n.tunnels = listen.On(n.members.Listener())
 		peers := http.NewServeMux()
 		peers.Handle("/", fromPeers(handler))
+		peers.Handle(reportPath, n.diagnosis.peers)
 		if n.files != nil {
 			peers.Handle(filesync.Path, n.files.sync.Handler())
 		}

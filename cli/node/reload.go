@@ -22,6 +22,7 @@ type reloader struct {
 	api         api.Handler
 	admission   *admission
 	native      *realtime.Handler
+	applied     func(config.Config) // may be nil
 
 	config config.Config // in use
 
@@ -70,7 +71,9 @@ func (r *reloader) apply(c config.Config) error {
 	r.admission.setMostPerAddress(c.MaxAddressConnections)
 	r.native.SetMaxUserConnections(orNoLimit(c.MaxUserConnections))
 	r.logs.set(c)
-	r.config = c
+	if r.config = c; r.applied != nil {
+		r.applied(c)
+	}
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -23,6 +24,7 @@ type nodeStats struct {
 	members   *membership         // nil: no cluster
 	backup    *continuous.Service // nil: none
 	answers   func() api.Stats
+	meter     *loadMeter
 
 	mu      sync.Mutex
 	samples []latencySample // of recent requests, oldest first
@@ -56,7 +58,7 @@ func (f *nodeStats) recent(now latencySample) (commits, delivered *api.Quantiles
 
 // since returns the values that a histogram has counted between two readings.
 func since(before, now engine.Distribution) engine.Distribution {
-	d := engine.Distribution{Bounds: now.Bounds, Counts: slices.Clone(now.Counts)}
+	d := engine.Distribution{Bounds: now.Bounds, Counts: slices.Clone(now.Counts), Sum: max(0, now.Sum-before.Sum)}
 	for i := range min(len(before.Counts), len(d.Counts)) {
 		d.Counts[i] -= min(d.Counts[i], before.Counts[i]) // concurrent requests may arrive out of order
 		d.Count += d.Counts[i]
@@ -76,16 +78,20 @@ func (f *nodeStats) read() api.NodeStats {
 		Connections: f.admission.count(), Sessions: e.Sessions, RoomsLive: e.Rooms,
 		Posts: e.Posts, Events: e.Events, Deliveries: e.Deliveries, Commits: e.Batches,
 		CommitTime: quantilesOf(e.Commits), DeliveryTime: quantilesOf(e.DeliveryTime),
-		Cache: []api.CacheStats{
-			{Name: "answers", Hits: a.Hits + a.Joined, Misses: a.Misses, Bytes: a.Bytes},
-			{Name: "records", Hits: m.RecordHits, Misses: m.RecordMisses, Bytes: count(m.RecordBytes)},
-			{Name: "pages", Hits: m.PageHits + m.PageExtensions, Misses: m.PageMisses},
-			{Name: "blocks", Hits: count(m.BlockCacheHits), Misses: count(m.BlockCacheMisses), Bytes: count(m.BlockCacheBytes)},
-		},
+		Cache: cacheStats(a, m), LastMinute: f.meter.lastMinute((*core.Engine)(f.engine).Now()),
 		Store: api.StoreStats{
 			DiskBytes: m.DiskBytes, FreeBytes: m.FreeBytes, Compactions: count(m.Compactions), Refusing: m.Refusing, Unindexed: all - indexed,
 		},
 		Cluster: f.peers(),
+	}
+}
+
+func cacheStats(a api.Stats, m storage.Metrics) []api.CacheStats {
+	return []api.CacheStats{
+		{Name: "answers", Hits: a.Hits + a.Joined, Misses: a.Misses, Bytes: a.Bytes},
+		{Name: "records", Hits: m.RecordHits, Misses: m.RecordMisses, Bytes: count(m.RecordBytes)},
+		{Name: "pages", Hits: m.PageHits + m.PageExtensions, Misses: m.PageMisses},
+		{Name: "blocks", Hits: count(m.BlockCacheHits), Misses: count(m.BlockCacheMisses), Bytes: count(m.BlockCacheBytes)},
 	}
 }
 

@@ -31,6 +31,44 @@ type NodeStats struct {
 	Cache   []CacheStats `json:"cache"`
 	Store   StoreStats   `json:"store"`
 	Cluster []PeerStats  `json:"cluster"` // the other members; empty without a cluster
+
+	LastMinute *RecentStats `json:"last_minute,omitempty"`
+}
+
+// RecentStats describes about the last minute of a node, or the time since its start.
+type RecentStats struct {
+	Seconds float64 `json:"seconds" schema:"minimum=0"`
+
+	Posts LatencyStats `json:"posts"` // on any protocol, with the before-post hook and the write concern
+	Reads LatencyStats `json:"reads"` // GET requests of the API, without downloads and probes
+	Syncs LatencyStats `json:"syncs"` // of the write-ahead log
+
+	CoresUsed   float64 `json:"cores_used" schema:"minimum=0"`
+	Cores       float64 `json:"cores" schema:"minimum=0"`        // that the process may use
+	MachineBusy float64 `json:"machine_busy" schema:"minimum=0"` // the share of all cores that any process has used; 0 if unknown
+	MemoryBytes uint64  `json:"memory_bytes"`                    // that the Go runtime holds now
+	LiveBytes   uint64  `json:"memory_live_bytes"`               // the part that is no garbage
+	MemoryLimit uint64  `json:"memory_limit_bytes"`              // 0 if there is none
+
+	Failed    uint64           `json:"failed"`  // requests and frames with a server error
+	Refused   uint64           `json:"refused"` // requests and connections over a limit
+	Cache     []CacheStats     `json:"cache"`
+	Costliest []OperationStats `json:"costliest"` // the five with the most time in total
+}
+
+// LatencyStats describes durations, in seconds. The mean is exact, and the quantiles are estimates.
+type LatencyStats struct {
+	Count uint64  `json:"count"`
+	Mean  float64 `json:"mean" schema:"minimum=0"`
+	P50   float64 `json:"p50" schema:"minimum=0"`
+	P99   float64 `json:"p99" schema:"minimum=0"`
+}
+
+// OperationStats describes the calls of one operation.
+type OperationStats struct {
+	Name    string  `json:"name"`
+	Count   uint64  `json:"count"`
+	Seconds float64 `json:"seconds" schema:"minimum=0"` // of all calls together, including waiting
 }
 
 // BackupStats describes the continuous backup of a node since its start.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -35,7 +36,13 @@ func (c *connection) run(f *frame) (any, error) {
 	if f.who, err = declared.access.Admit(context.Background(), c.handler.core, c.who); err != nil {
 		return nil, err
 	}
-	return declared.run(c, f)
+	if declared.name == typePost || declared.name == typeGet { // the engine and the API measure these
+		return declared.run(c, f)
+	}
+	begun := time.Now()
+	response, err := declared.run(c, f)
+	c.handler.times[declared].Observe(time.Since(begun).Seconds())
+	return response, err
 }
 
 // longestShown limits the part of an unknown type that its error repeats.

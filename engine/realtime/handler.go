@@ -74,6 +74,7 @@ type Handler struct {
 	users    userCounter
 	budget   *inflight.Budget
 	failures failures
+	times    frameTimes
 	rooms    *recent.Map[engine.ID, engine.ID] // by message
 	origins  origin.Log
 	gate     *socket.Gate // limits how many sessions open at once
@@ -97,7 +98,7 @@ func New(c Config) *Handler {
 	c.Engine.AddOutlet(c.Sockets)
 	features.Install((*core.Engine)(c.Engine))
 	return &Handler{
-		config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), users: userCounter{most: c.MaxUserConnections}, failures: newFailures(),
+		config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), users: userCounter{most: c.MaxUserConnections}, failures: newFailures(), times: newFrameTimes(),
 		rooms:     recent.New[engine.ID, engine.ID](256),
 		budget:    inflight.New(),
 		gate:      socket.NewGate(openingsPerProcessor*background.Processors(), openingLent),

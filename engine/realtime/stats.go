@@ -10,6 +10,8 @@ import (
 type Stats struct {
 	UsersRefused uint64                 // connections refused because the user had too many
 	Failed       map[engine.Code]uint64 // frames answered with an error
+	// Times has the count and the sum of seconds of each type of frame that has arrived, except hello, post and get.
+	Times map[string]engine.Distribution
 }
 
 // failureCodes are all that a frame's error may have; otherCode stands for what is forgotten here.
@@ -40,11 +42,28 @@ func (f failures) count(code engine.Code) {
 	n.Add(1)
 }
 
+// frameTimes does not change after newFrameTimes.
+type frameTimes map[*clientFrame]*engine.Histogram
+
+func newFrameTimes() frameTimes {
+	times := frameTimes{}
+	for _, f := range commands {
+		times[f] = engine.NewHistogram()
+	}
+	return times
+}
+
 // Stats returns the counts.
 func (h *Handler) Stats() Stats {
 	s := Stats{UsersRefused: h.users.refused.Load(), Failed: map[engine.Code]uint64{}}
 	for code, n := range h.failures {
 		s.Failed[code] = n.Load()
+	}
+	s.Times = map[string]engine.Distribution{}
+	for f, seconds := range h.times {
+		if d := seconds.Read(); d.Count > 0 {
+			s.Times[f.name] = d
+		}
 	}
 	return s
 }

@@ -73,9 +73,11 @@ type post struct {
 	repeats bool          // it has skipped Config.BeforePost, so it must not be stored
 	streams int           // how many open ones its author may have, if it starts a stream
 	slow    time.Duration // how long its author must wait between posts
+	begun   time.Time     // zero: it is not measured
 }
 
 func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done func(Message, Receipt, error)) {
+	begun := time.Now()
 	p, err := e.newPost(who, n)
 	if err == nil && e.cfg.BeforePost != nil {
 		p, err = e.hookPost(ctx, who, n, p)
@@ -89,6 +91,7 @@ func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done fun
 		done(Message{}, Receipt{}, err)
 		return
 	}
+	p.begun = begun
 	if files := p.event.Payload.(*Posted).Files; len(files) > 0 {
 		level, err := e.securePost(who.User, n, files)
 		if err != nil {
@@ -104,7 +107,7 @@ func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done fun
 // submitPost gives the result of newPost to the committer.
 func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil || p.event.User == SystemUserID
-	streams, slow := p.streams, p.slow
+	streams, slow, begun := p.streams, p.slow, p.begun
 	var first *Message
 	err := e.submit(write{
 		size: WriteOverhead + len(ev.Data),
@@ -144,6 +147,9 @@ func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 			return err
 		},
 		done: func(r Receipt, err error) {
+			if !begun.IsZero() {
+				e.commits.postTime.Observe(time.Since(begun).Seconds())
+			}
 			switch {
 			case err != nil:
 				done(Message{}, Receipt{}, err)

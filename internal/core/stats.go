@@ -29,18 +29,20 @@ type Stats struct {
 	Hidden    uint64 // messages hidden because they repeat the nonce of an earlier one
 
 	Consumers []ConsumerStats // those that are started on this node
+
+	PostTime histogram.Distribution // seconds from the start of a post to its result, with its hook, queue and write concern
 }
 
 type commitStats struct {
 	batches, events, posts, failedWrites atomic.Uint64
 
-	seconds, group *histogram.Histogram
+	seconds, group, postTime *histogram.Histogram
 
 	durable time.Time // when the last batch was synced; only the committer uses it
 }
 
 func newCommitStats() *commitStats {
-	return &commitStats{seconds: newLatency(), group: histogram.New(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096)}
+	return &commitStats{seconds: newLatency(), postTime: newLatency(), group: histogram.New(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096)}
 }
 
 // newLatency returns a histogram in seconds, for times from microseconds to seconds.
@@ -85,6 +87,6 @@ func (e *Engine) Stats() Stats {
 		SignalsLimited: e.signalRate.Refused(),
 		Resumed:        e.resumed.Load(), Resets: e.resets.Load(), ReplayedEvents: e.replayed.Load(),
 		Conflicts: e.conflicts.Load(), Hidden: e.hidden.Load(),
-		Consumers: e.consumers.stats(),
+		Consumers: e.consumers.stats(), PostTime: e.commits.postTime.Read(),
 	}
 }

@@ -35,6 +35,7 @@ type Feature struct {
 	Notices    []Notice
 	Endpoints  []Endpoint
 	Tunnels    []Tunnel
+	Problems   []Problem // what can be wrong with it on a running node
 	// CatchUp makes its operations below /admin first wait for the writes of other nodes. Those that
 	// name users or rooms always do.
 	CatchUp bool

@@ -32,6 +32,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/pins"
 	"github.com/klatch-chat/klatch/internal/features/polls"
+	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/push"
@@ -84,6 +85,7 @@ var All = append(basic,
 	outgoing.Feature,
 	erasure.Feature,
 	importer.Feature,
+	problems.Feature,
 )
 
 // Records returns the types of record of the core and of all features.

@@ -15,7 +15,7 @@ import (
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "calls", Summary: "calls: configure and check LiveKit",
-	Records: lifecycle.List(prefixes, openCalls, decisions),
+	Records: lifecycle.List(prefixes, openCalls, decisions), Problems: problems,
 	Operations: []feature.Operation{{
 		ID: "getCall", Access: feature.RoomRead, Summary: "Who is in a room's call, and whether you may join or start it",
 		Method: "GET", Path: "/rooms/{room}/call", Errors: feature.Conflict, Handler: feature.Handle(show),
@@ -66,6 +66,7 @@ type service struct {
 	ctx       context.Context // ends when the service stops
 	cancel    context.CancelFunc
 	running   sync.WaitGroup
+	polls     feature.Attempts
 
 	// The goroutine that polls owns these.
 	failures int       // of polls, in a row

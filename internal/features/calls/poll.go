@@ -115,6 +115,7 @@ func (s *service) pollAll() error {
 	prefix, err1 := s.prefix()
 	rooms, err2 := s.livekit.listRooms(s.ctx)
 	err, now := cmp.Or(err1, err2), s.engine.Now()
+	s.polls.Note(now, err2)
 	if err != nil {
 		s.failures++
 	} else if s.failures > 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/ratelimit"
 )
 
@@ -45,6 +46,7 @@ type Mailer struct {
 	warnings      *ratelimit.Limiter[bool]
 
 	sent, refused, failed, dropped atomic.Uint64
+	letters, contacts              feature.Attempts // a refusal is a failed letter, but a successful contact
 }
 
 // startService lets an engine send mail, until stop is called.
@@ -167,6 +169,7 @@ func (m *Mailer) Mail(ctx context.Context, to Address, l Letter) error {
 		message.Unsubscribe = m.PageURL + l.Unsubscribe
 	}
 	err := m.Send(ctx, message)
+	m.noteAttempt(err)
 	switch {
 	case err == nil:
 		m.sent.Add(1)

@@ -118,8 +118,13 @@ func alert(ctx context.Context, e *core.Engine, ref reportRef, user core.ID) err
 		return err
 	}
 	room, err := e.Room(who, id)
-	if err != nil || room.Unread > 0 && e.Now().Sub(room.Last.At.Std()) < alertInterval {
+	if err != nil {
 		return err
+	}
+	if room.Unread > 0 && e.Now().Sub(room.Last.At.Std()) < alertInterval {
+		if last, err := e.AnyMessage(room.Last.ID); err != nil || last.Body == alertBody { // the room has other alerts too
+			return err
+		}
 	}
 	nonce := core.DerivedID("alert", ref.key()).String()
 	data := fmt.Sprintf(alertData, ref.Room, ref.Message)

@@ -45,9 +45,11 @@ func (s *Sender) run(ctx context.Context, j *job, due []message, bulk bool) (don
 			return true, 0
 		}
 		s.delivered.Add(1)
+		s.attempts.Note(s.engine.Now(), nil)
 		return true, pauseFactor * s.rule.Delay()
 	}
 	s.failed.Add(1)
+	s.attempts.Note(s.engine.Now(), err)
 	retry := isTemporary(response.Status, err)
 	if _, ok := s.warnings.Allow(strconv.Itoa(response.Status)); ok {
 		s.log.Warn("a push service did not take a notification", "user", j.user, "err", err, "retry", retry)

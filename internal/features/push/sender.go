@@ -10,6 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/ratelimit"
@@ -55,6 +56,7 @@ type Sender struct {
 	badgeHosts string
 
 	delivered, failed, refused, ended atomic.Uint64
+	attempts                          feature.Attempts
 }
 
 func startService(e *core.Engine, config Config) (stop func() error, err error) {

@@ -35,7 +35,7 @@ const (
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "push", Summary: "Web Push", PersonalData: personalData, Start: feature.With(startService),
-	Records: lifecycle.List(keys, holders, subscriptions),
+	Records: lifecycle.List(keys, holders, subscriptions), Problems: problems,
 	Operations: []feature.Operation{{
 		ID: "getPushKey", Access: feature.Account, Summary: "Get the server's key for Web Push. The first request creates it",
 		Method: "POST", Path: "/push/key", Handler: feature.Handle(publicKey),

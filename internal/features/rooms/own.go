@@ -15,7 +15,7 @@ import (
 // The purposes of own rooms.
 const (
 	Notes  = "notes"
-	Alerts = "alerts" // of reports
+	Alerts = "alerts" // of reports, and of the server's problems
 )
 
 var purposes = core.RecordType[string]{Name: "room.purpose", Owner: lifecycle.Room}

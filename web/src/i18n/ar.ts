@@ -285,7 +285,7 @@ export const words: Words = {
   cannotPost: "لا يمكنك إرسال رسائل هنا.",
   reminded: "حان موعد تذكيرك.",
   scheduledNotSent: "لم تُرسل رسالة مجدولة. تجدها في «لاحقًا».",
-  alone: { notes: "ملاحظات شخصية", alerts: "تنبيهات الإشراف", disabled: "حساب معطّل", deleted: "حساب محذوف" },
+  alone: { notes: "ملاحظات شخصية", alerts: "التنبيهات", disabled: "حساب معطّل", deleted: "حساب محذوف" },
   wasReported: "تم الإبلاغ عن رسالة.",
   reportedIn: (room: string) => `تم الإبلاغ عن رسالة في ${room}.`,
   reportedDirect: "تم الإبلاغ عن رسالة مباشرة.",

@@ -282,7 +282,7 @@ export const words: Words = {
   cannotPost: "Du kannst hier keine Nachrichten senden.",
   reminded: "Deine Erinnerung ist fällig.",
   scheduledNotSent: "Eine geplante Nachricht wurde nicht gesendet. Du findest sie unter „Später“.",
-  alone: { notes: "Eigene Notizen", alerts: "Moderationshinweise", disabled: "Deaktiviertes Konto", deleted: "Gelöschtes Konto" },
+  alone: { notes: "Eigene Notizen", alerts: "Hinweise", disabled: "Deaktiviertes Konto", deleted: "Gelöschtes Konto" },
   wasReported: "Eine Nachricht wurde gemeldet.",
   reportedIn: (room: string) => `Eine Nachricht in ${room} wurde gemeldet.`,
   reportedDirect: "Eine Direktnachricht wurde gemeldet.",

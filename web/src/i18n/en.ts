@@ -60,7 +60,7 @@ export const en = {
   cannotPost: "You can’t send messages here.",
   reminded: "Your reminder is due.",
   scheduledNotSent: "A scheduled message was not sent. Find it under Later.",
-  alone: { notes: "Notes to self", alerts: "Moderation alerts", disabled: "Disabled account", deleted: "Deleted account" },
+  alone: { notes: "Notes to self", alerts: "Alerts", disabled: "Disabled account", deleted: "Deleted account" },
   linkedMessage: "Linked message",
   showSpoiler: "Show spoiler",
   noSuchRoom: "This room is private or doesn’t exist. Ask a member to add you.",

@@ -282,7 +282,7 @@ export const words: Words = {
   cannotPost: "No puedes enviar mensajes aquí.",
   reminded: "Es la hora de tu recordatorio.",
   scheduledNotSent: "No se envió un mensaje programado. Está en «Más tarde».",
-  alone: { notes: "Notas personales", alerts: "Avisos de moderación", disabled: "Cuenta desactivada", deleted: "Cuenta eliminada" },
+  alone: { notes: "Notas personales", alerts: "Avisos", disabled: "Cuenta desactivada", deleted: "Cuenta eliminada" },
   wasReported: "Se denunció un mensaje.",
   reportedIn: (room: string) => `Se denunció un mensaje en ${room}.`,
   reportedDirect: "Se denunció un mensaje directo.",

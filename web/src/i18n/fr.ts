@@ -282,7 +282,7 @@ export const words: Words = {
   cannotPost: "Vous ne pouvez pas envoyer de messages ici.",
   reminded: "C’est l’heure de votre rappel.",
   scheduledNotSent: "Un message planifié n’a pas été envoyé. Retrouvez-le dans «\u00a0Plus tard\u00a0».",
-  alone: { notes: "Notes personnelles", alerts: "Alertes de modération", disabled: "Compte désactivé", deleted: "Compte supprimé" },
+  alone: { notes: "Notes personnelles", alerts: "Alertes", disabled: "Compte désactivé", deleted: "Compte supprimé" },
   wasReported: "Un message a été signalé.",
   reportedIn: (room: string) => `Un message a été signalé dans ${room}.`,
   reportedDirect: "Un message direct a été signalé.",

@@ -38,6 +38,7 @@ type BeforePost struct {
 	warnings *ratelimit.Limiter[struct{}]
 
 	allowed, replaced, rejected, failed atomic.Uint64
+	attempts                            feature.Attempts
 }
 
 // NewBeforePost returns the webhook.
@@ -88,6 +89,9 @@ var errUnchecked = &core.Error{Code: core.CodeForbidden, Message: "the message c
 
 func (b *BeforePost) check(ctx context.Context, d core.MessageDetails) (string, error) {
 	answer, err := b.ask(ctx, d)
+	if ctx.Err() == nil {
+		b.attempts.Note(time.Now(), err)
+	}
 	switch {
 	case ctx.Err() != nil: // not a failure of the receiver: an author must not get past it by hanging up
 		return "", ctx.Err()

@@ -23,7 +23,7 @@ const (
 // Feature is the feature. Its webhooks are sent by nodes that run a Sender.
 var Feature = feature.Feature{
 	Name: "outgoing-webhook", Summary: "webhooks that send events to other servers: add, list, test, change or remove them", CatchUp: true, Start: feature.With(startService),
-	Records: lifecycle.List(webhooks, statuses, allFailed),
+	Records: lifecycle.List(webhooks, statuses, allFailed), Problems: problems,
 	Operations: []feature.Operation{{
 		ID: "listOutgoingWebhooks", Access: feature.Admin, Summary: "List the outgoing webhooks with their status",
 		Method: "GET", Path: collection, Command: "list",

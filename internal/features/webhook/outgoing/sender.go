@@ -224,15 +224,5 @@ func (s *Sender) WithQueues(list []core.ConsumerStats) []core.ConsumerStats {
 
 // Stats returns the counters.
 func (s *Sender) Stats() Stats {
-	stats := Stats{Delivered: s.delivered.Load(), Failed: s.failed.Load(), Skipped: s.skipped.Load()}
-	failing := map[string]bool{}
-	for id, w := range *s.workers.Load() {
-		failing[consumerName(id)] = w.report.read().FailingSince != 0
-	}
-	for _, c := range s.WithQueues(s.engine.Stats().Consumers) {
-		if failing[c.Name] && c.Failures > 0 && c.Lag > 0 { // only the owner has a lag
-			stats.Failing++
-		}
-	}
-	return stats
+	return Stats{Delivered: s.delivered.Load(), Failed: s.failed.Load(), Skipped: s.skipped.Load(), Failing: len(s.failing())}
 }

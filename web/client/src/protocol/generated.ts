@@ -1473,6 +1473,14 @@ export interface LastBackup {
   node: string;
 }
 
+/** Durations, in seconds. The mean is exact, and the quantiles are estimates */
+export interface LatencyStats {
+  count: number;
+  mean: number;
+  p50: number;
+  p99: number;
+}
+
 /** What changes of a scheduled message or reminder */
 export interface LaterChange {
   /** At most a year ahead */
@@ -1934,6 +1942,34 @@ export interface NewUsername {
   username: string;
 }
 
+/** Something that is wrong now. Its texts are in English, with commands in backticks */
+export interface NodeProblem {
+  /** Of its kind, such as disk_low */
+  name: string;
+  severity: "critical" | "warning";
+  /** That has found it */
+  node: string;
+  /** That node's machine and port */
+  host: string;
+  since: string;
+  title: string;
+  /** What the node has observed */
+  detail: string;
+  consequence: string;
+  remedy: string;
+  /** It concerns the whole installation, and is listed once */
+  shared?: boolean;
+}
+
+/** The list of problems, critical ones first */
+export interface NodeProblems {
+  problems: NodeProblem[];
+  /** Members that do not report: they are out of reach, or run v0.5.0 or older */
+  unchecked: string[];
+  /** The caller gets direct messages */
+  subscribed: boolean;
+}
+
 /** A node at one moment, for people who monitor it. Totals count from the start of the process. Values that are not measured are absent */
 export interface NodeStats {
   node: string;
@@ -1959,6 +1995,7 @@ export interface NodeStats {
   delivery_seconds?: Quantiles;
   /** Of any node that was running at the time */
   last_backup?: LastBackup;
+  last_minute?: RecentStats;
   /** The same since an earlier request for statistics, 10 seconds ago or more. Absent without one in the last minute */
   recent_commit_seconds?: Quantiles;
   recent_delivery_seconds?: Quantiles;
@@ -1989,6 +2026,14 @@ export interface OAuthGrant {
 export interface OAuthGrantList {
   items: OAuthGrant[];
   next: null;
+}
+
+/** The calls of one operation */
+export interface OperationStats {
+  name: string;
+  count: number;
+  /** Of all calls together, including waiting */
+  seconds: number;
 }
 
 /** A URL that receives events */
@@ -2293,6 +2338,11 @@ export interface Problem {
   ticket?: string;
 }
 
+/** Says whether the caller gets direct messages about problems */
+export interface ProblemSubscription {
+  subscribed: boolean;
+}
+
 /** A change of your account. Absent fields stay as they are */
 export interface ProfileChange {
   /** Required with password */
@@ -2450,6 +2500,35 @@ export interface ReactionUsers {
 /** The newest message that has been read */
 export interface ReadMark {
   id: string;
+}
+
+/** About the last minute of a node, or the time since its start */
+export interface RecentStats {
+  seconds: number;
+  /** On any protocol, with the before-post hook and the write concern */
+  posts: LatencyStats;
+  /** GET requests of the API, without downloads and probes */
+  reads: LatencyStats;
+  /** Of the write-ahead log */
+  syncs: LatencyStats;
+  cores_used: number;
+  /** That the process may use */
+  cores: number;
+  /** The share of all cores that any process has used; 0 if unknown */
+  machine_busy: number;
+  /** That the Go runtime holds now */
+  memory_bytes: number;
+  /** The part that is no garbage */
+  memory_live_bytes: number;
+  /** 0 if there is none */
+  memory_limit_bytes: number;
+  /** Requests and frames with a server error */
+  failed: number;
+  /** Requests and connections over a limit */
+  refused: number;
+  cache: CacheStats[];
+  /** The five with the most time in total */
+  costliest: OperationStats[];
 }
 
 /** A new account */

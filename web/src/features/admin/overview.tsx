@@ -15,6 +15,7 @@ import { Tile } from "./glyph.tsx";
 import { Heading, RowView, type Row } from "./list.tsx";
 import { showMembers } from "./members.tsx";
 import { accountRow } from "./people.tsx";
+import { Problems } from "./problems.tsx";
 
 const maxPages = 5; // of 200; a larger server shows lower bounds
 const listed = 5;
@@ -49,6 +50,7 @@ export function Overview() {
   return (
     <>
       <Heading title={words.sections.overview} />
+      <Problems />
       {loaded.value ? <Figures accounts={loaded.value[0]} rooms={loaded.value[1]} /> : <p class="soft" role="status">{error.value || common.loading}</p>}
     </>
   );

@@ -11,6 +11,7 @@ import { ago, duration, milliseconds, number } from "./format.ts";
 import { Heading } from "./list.tsx";
 import { Plot, type Point } from "./plot.tsx";
 import { poll } from "./poll.ts";
+import { Problems } from "./problems.tsx";
 
 const interval = 2000;
 const longestSpan = 120_000;
@@ -38,6 +39,7 @@ export function Server() {
     <>
       <Heading title={words.sections.server} />
       <p class="form-error" role="alert">{error.value}</p>
+      <Problems full />
       {nodes.length > 1 && (
         <div class="admin-tools">
           <select aria-label={words.node} value={node} onChange={(e) => (chosen.value = e.currentTarget.value)}>

@@ -1,0 +1,83 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// restartTime passes before a problem of the cluster is listed, so that the restart of a member is none.
+const restartTime = 30 * time.Second
+
+func (d *diagnosis) clusterProblems() []feature.Problem {
+	return []feature.Problem{{
+		Name: "not_ready", Title: "The node is not ready", After: restartTime,
+		Consequence: "Load balancers send it no clients.",
+		Remedy:      "Wait while it catches up. Otherwise fix its other problems, or start the members that it waits for.",
+		Find:        finding(func() string { return causeText(d.engine.Readiness()) }),
+	}, {
+		Name: "member_missing", Title: "A member of the cluster is missing", Critical: true, Shared: true, After: restartTime, Find: finding(d.findMissingMembers),
+		Consequence: "Fewer nodes have each message. Without a majority, second factors, scheduled messages and retention stop.",
+		Remedy:      "Start the member, or repair its network. If it will not return, or its disk was replaced, run `klatch cluster leave --node ID`.",
+	}, {
+		Name: "no_quorum", Title: "The cluster cannot confirm writes", Critical: true, After: 15 * time.Second, Find: finding(d.findNoQuorum),
+		Consequence: "Nobody can post on this node.",
+		Remedy:      "Start the missing members or NATS servers. `klatch cluster members` shows what each node waits for.",
+	}, {
+		Name: "versions_differ", Title: "The nodes run different versions", Shared: true, After: restartTime, Find: finding(d.findOtherVersions),
+		Consequence: "Older nodes lack features, and may not enforce newer rules.",
+		Remedy:      "Finish the upgrade, one node at a time.",
+	}, {
+		Name: "settings_differ", Title: "The nodes have different settings", Shared: true, After: restartTime,
+		Consequence: "What people can do depends on the node that they reach.",
+		Remedy:      "Give these settings the same value on all nodes, and restart those that you change.",
+		Find: finding(func() string {
+			return d.describeMembers(func(_, m cluster.Member) string {
+				names := d.peers.differences(m.Node)
+				return describeIf(len(names) > 0, "differs in --%s", strings.Join(names, ", --"))
+			})
+		}),
+	}}
+}
+
+// describeMembers joins what is wrong with each other member.
+func (d *diagnosis) describeMembers(wrong func(self, other cluster.Member) string) string {
+	if m := d.node.members; m == nil || !m.hasJoined() {
+		return ""
+	}
+	var found []string
+	all := d.node.members.Members()
+	for _, m := range all[1:] {
+		if what := wrong(all[0], m); what != "" {
+			found = append(found, fmt.Sprintf("node %s at %s %s", m.Node, m.Address, what))
+		}
+	}
+	return strings.Join(found, "; ")
+}
+
+func (d *diagnosis) findMissingMembers() string {
+	missing := d.describeMembers(func(_, m cluster.Member) string {
+		if m.State == cluster.StateLeft {
+			return "was stopped"
+		}
+		return describeIf(!m.Reachable(), "is out of reach (%s)", cmp.Or(m.Problem, string(m.State)))
+	})
+	return cmp.Or(missing, describeIf(d.engine.Alone(), "no member responds at --join %s", strings.Join(d.config.Join, ",")))
+}
+
+func (d *diagnosis) findNoQuorum() string {
+	if m := d.node.members; m != nil && m.hasJoined() && d.store.Writable() == nil {
+		return causeText(m.Accepting())
+	}
+	return ""
+}
+
+func (d *diagnosis) findOtherVersions() string {
+	return d.describeMembers(func(self, m cluster.Member) string {
+		return describeIf(m.Version != "" && (m.Version != self.Version || m.Older), "runs %s, not %s", m.Version, self.Version)
+	})
+}

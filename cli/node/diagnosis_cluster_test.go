@@ -1,0 +1,117 @@
+package node
+
+import (
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/cli/node/listen"
+	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// hearsFrom waits until a node has the present report of another.
+func (x *examined) hearsFrom(other *examined) {
+	x.t.Helper()
+	await(x.t, "a report", func() bool {
+		x.now = x.now.Add(1)
+		x.diagnosis.peers.fetch(x.t.Context(), x.now)
+		r := x.diagnosis.peers.reports[other.members.Node()]
+		return r != nil && r.at.Equal(x.now)
+	})
+}
+
+// A node with a full disk cannot write, so its peer lists and announces the problem.
+func TestProblemsOfAPeer(t *testing.T) {
+	a := examine(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0", "write-concern": "local", "rate-limit": "off"}).signUp()
+	b := examine(t, t.TempDir(), values{"join": a.members.Addr(), "write-concern": "local", "rate-limit": "off"})
+	b.notices("not_ready", false)
+	a.lacks()
+	b.lacks()
+	a.must("PUT", "/admin/problems/subscription", object{"subscribed": true})
+	alerts := "/rooms/" + core.DerivedID(rooms.Alerts, a.must("GET", "/me", nil).text("id")).String() + "/messages"
+	toldOnce := func(what string) {
+		t.Helper()
+		await(t, what, func() bool {
+			a.step()
+			b.step()
+			_, text := a.call("GET", alerts, nil)
+			return strings.Count(text, what+":** The store refuses writes, on "+b.hostName()) == 1
+		})
+	}
+
+	b.disk.free.Store(1 << 20)
+	b.notices("not_ready", true)
+	b.begins("not_ready", "")
+	a.hearsFrom(b)
+	if p, _ := a.listed("writes_refused"); p.Node != b.members.Node() || a.diagnosis.monitor.Own().Has("writes_refused") {
+		t.Errorf("the peer lists %+v", p)
+	}
+	toldOnce("Problem")
+	b.disk.free.Store(50 << 30)
+	b.notices("not_ready", false)
+	toldOnce("Ended")
+	b.lacks("not_ready")
+	toldOnce("Problem")
+	toldOnce("Ended")
+}
+
+func TestProblemsOfMembers(t *testing.T) {
+	a := examine(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0", "write-concern": "majority", "max-upload": "1MiB"})
+	b := examine(t, t.TempDir(), values{"join": a.members.Addr(), "write-concern": "majority", "max-upload": "1024KiB", "registration": "closed"})
+	a.hearsFrom(b)
+	a.begins("settings_differ", b.members.Addr()+" differs in --registration")
+	same := b.reload.config
+	same.Registration = a.reload.config.Registration
+	_, b.reload.logs = newLogger(io.Discard, same)
+	succeed(t, b.reload.apply(same))
+	a.lacks("settings_differ", "versions_differ")
+	for name := range commonSettings(same) {
+		if !slices.Contains(config.SettingNames(), name) {
+			t.Errorf("%s is not a setting", name)
+		}
+	}
+
+	succeed(t, b.stop())
+	a.notices("member_missing", true)
+	a.notices("no_quorum", true)
+	a.begins("member_missing", b.members.Node())
+	a.begins("no_quorum", "")
+	if a.lacks(); !slices.Contains(a.diagnosis.monitor.List().Unchecked, b.members.Node()) {
+		t.Error("the stopped node counts as checked")
+	}
+	await(t, "klatch cluster leave", func() bool { return a.forget(t.Context(), b.members.Node()) == nil })
+	a.notices("member_missing", false)
+	a.notices("no_quorum", false)
+	a.lacks("member_missing", "no_quorum")
+}
+
+func TestProblemOfVersions(t *testing.T) {
+	a, data := examine(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0"}), t.TempDir()
+	func() { // a member that states another version
+		store, err := storage.Open(data, storage.Options{Memory: 8 << 20})
+		succeed(t, err)
+		defer store.Close()
+		old, err := cluster.New(cluster.Config{Store: store, Bind: "127.0.0.1:0", Join: []string{a.members.Addr()}, Version: "v0.5.0"})
+		succeed(t, err)
+		e, err := engine.Open(engine.Config{Store: store, Peers: old})
+		succeed(t, err)
+		defer e.Close()
+		defer old.Close()
+		tunnels := listen.On(old.Listener())
+		tunnels.Start(listen.NewServer(http.NotFoundHandler(), nil, silent))
+		defer tunnels.Stop(t.Context())
+		succeed(t, old.Start(t.Context(), e))
+		a.notices("versions_differ", true)
+		a.begins("versions_differ", "runs v0.5.0")
+		_ = within(goodbyeTimeout, old.Leave)
+	}()
+	a.hearsFrom(examine(t, data, values{"join": a.members.Addr()}))
+	a.lacks("versions_differ")
+}

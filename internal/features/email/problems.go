@@ -1,0 +1,32 @@
+package email
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+var problems = []feature.Problem{{
+	Name: "mail_failing", Title: "E-mail cannot be sent", After: 30 * time.Second,
+	Consequence: "Password resets, invitations and digests do not arrive.",
+	Remedy:      "Check the mail server and `--smtp`. The problem ends with the next e-mail that is sent.",
+	Find: func(e *core.Engine, now time.Time) string {
+		m := core.Slot[Mailer](e).Load()
+		if m == nil {
+			return ""
+		}
+		// People mistype addresses, so one refusal says nothing about the server.
+		recently := now.Add(-24 * time.Hour)
+		return cmp.Or(m.contacts.Failing(1, recently), m.letters.Failing(3, recently))
+	},
+}}
+
+func (m *Mailer) noteAttempt(err error) {
+	now := m.engine.Now()
+	if m.letters.Note(now, err); Permanent(err) {
+		err = nil
+	}
+	m.contacts.Note(now, err)
+}

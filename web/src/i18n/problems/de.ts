@@ -1,0 +1,35 @@
+// The server's problems in German.
+
+import type { ProblemWords } from "./catalogue.ts";
+
+export const words: ProblemWords = {
+  disk_low: ["Der Datenträger ist fast voll", "Wenn er voll ist, lehnt der Knoten Nachrichten und Uploads ab.", "Schaffe Platz oder vergrößere den Datenträger. Eine Aufbewahrungsfrist begrenzt das Wachstum."],
+  writes_refused: ["Der Speicher lehnt Schreibvorgänge ab", "Auf diesem Knoten kann niemand schreiben.", "Schaffe Platz oder vergrößere den Datenträger. Danach geht es von selbst weiter."],
+  disk_failed: ["Der Datenträger ist ausgefallen", "Bis zum Neustart kann auf diesem Knoten niemand schreiben.", "Suche die Ursache mit `dmesg`, repariere oder ersetze den Datenträger und starte den Knoten neu."],
+  writes_stalled: ["Schreibvorgänge hängen", "Nachrichten auf diesem Knoten warten und schlagen dann fehl.", "Prüfe mit `dmesg`, ob der Datenträger antwortet. Wenn ja, starte den Knoten neu."],
+  backup_failing: ["Die fortlaufende Sicherung schlägt fehl", "Nach einer Wiederherstellung würden Nachrichten oder Dateien fehlen.", "Behebe die Ursache, meist den Bucket oder seine Zugangsdaten. Die Sicherung holt von selbst auf."],
+  backup_late: ["Die fortlaufende Sicherung ist im Rückstand", "Nach einer Wiederherstellung würden die neuesten Nachrichten oder Dateien fehlen.", "Warte den Upload ab oder binde den Bucket schneller an."],
+  backup_old: ["Es wird nicht mehr gesichert", "Nach einer Wiederherstellung würde mehr als eine Woche fehlen.", "Führe `klatch admin backup` aus und prüfe den Timer, oder setze `--backup-bucket` auf einem Knoten."],
+  disk_slow: ["Der Datenträger ist langsam", "Jede Nachricht wartet auf ihn.", "Beende andere Programme, die ihn nutzen, oder verlege das Datenverzeichnis auf einen schnelleren."],
+  posts_slow: ["Das Senden ist langsam", "Alle warten, bis ihre Nachrichten gesendet sind.", "`klatch admin stats` zeigt, ob es am Datenträger oder an der CPU liegt. Prüfe sonst die anderen Knoten und den Before-Post-Webhook."],
+  cpu_busy: ["Die CPU ist ausgelastet", "Antworten und Zustellungen verspäten sich.", "Gib dem Knoten mehr CPU, füge einen Knoten hinzu oder senke die Last. `klatch admin stats` zeigt die teuersten Vorgänge."],
+  memory_low: ["Der Arbeitsspeicher wird knapp", "Der Knoten wird langsamer, und das System kann ihn beenden.", "Gib dem Knoten mehr Arbeitsspeicher oder senke `--memory`. Erhöhe auch `GOMEMLIMIT`, falls es gesetzt ist."],
+  descriptors_low: ["Die Dateideskriptoren werden knapp", "Ohne sie kann der Knoten weder Verbindungen annehmen noch Dateien öffnen.", "Erhöhe `LimitNOFILE=` in der systemd-Unit oder `ulimit -n` und starte den Knoten neu."],
+  connections_refused: ["Der Knoten lehnt Verbindungen ab", "Manche können sich nicht verbinden.", "Erhöhe `--max-connections` und das Limit für Dateideskriptoren, oder füge einen Knoten hinzu."],
+  requests_failing: ["Anfragen schlagen fehl", "Es gibt Fehlermeldungen oder Wartezeiten durch Wiederholungen.", "Behebe zuerst die anderen Probleme. Sonst nennt das Log des Knotens die Ursache, etwa Überlast."],
+  requests_limited: ["Limits weisen viele Anfragen ab", "Ein Client wird gebremst, oder viele Personen mit derselben Adresse.", "Das Log nennt den Client. Stoppe ihn oder erhöhe `--rate-limit`. Setze hinter einem Proxy `--trusted-proxies`."],
+  certificate_expiring: ["Das TLS-Zertifikat läuft bald ab", "Danach verweigern Browser die Verbindung.", "Erneuere die Dateien von `--tls-cert` und `--tls-key`, ohne Neustart. Mit `--acme-domain` muss der Name auf Port 443 zu diesem Knoten führen."],
+  certificate_invalid: ["Das TLS-Zertifikat ist ungültig", "Browser verweigern die Verbindung.", "Erneuere die Dateien von `--tls-cert` und `--tls-key`, ohne Neustart. Mit `--acme-domain` muss der Name auf Port 443 zu diesem Knoten führen."],
+  certificate_missing: ["Es gibt kein TLS-Zertifikat", "Browser können sich nicht verbinden.", "Jeder Name in `--acme-domain` muss auf Port 443 zu diesem Knoten führen. Die Antwort der Zertifizierungsstelle steht im Log."],
+  not_ready: ["Der Knoten ist nicht bereit", "Load Balancer schicken ihm keine Clients.", "Warte, solange er aufholt. Behebe sonst seine anderen Probleme oder starte die Knoten, auf die er wartet."],
+  member_missing: ["Ein Knoten des Clusters fehlt", "Weniger Knoten haben jede Nachricht. Ohne Mehrheit ruhen zweite Faktoren, geplante Nachrichten und Aufbewahrungsfristen.", "Starte den Knoten oder repariere sein Netzwerk. Kommt er nicht zurück oder wurde sein Datenträger ersetzt, führe `klatch cluster leave --node ID` aus."],
+  no_quorum: ["Der Cluster kann Schreibvorgänge nicht bestätigen", "Auf diesem Knoten kann niemand schreiben.", "Starte die fehlenden Knoten oder NATS-Server. `klatch cluster members` zeigt, worauf jeder Knoten wartet."],
+  versions_differ: ["Die Knoten haben verschiedene Versionen", "Älteren Knoten fehlen Funktionen, und sie setzen neuere Regeln womöglich nicht durch.", "Schließe die Aktualisierung ab, Knoten für Knoten."],
+  settings_differ: ["Die Knoten haben verschiedene Einstellungen", "Was jemand tun kann, hängt vom erreichten Knoten ab.", "Gib diesen Einstellungen überall denselben Wert und starte die geänderten Knoten neu."],
+  provider_failing: ["Der Identitätsanbieter ist nicht nutzbar", "Niemand kann sich über ihn anmelden.", "Prüfe den Anbieter, `--oidc-issuer` und ob `--oidc-client-secret` abgelaufen ist."],
+  livekit_failing: ["LiveKit ist nicht nutzbar", "Niemand kann einen Anruf starten oder ihm beitreten.", "Starte LiveKit. Wenn es läuft, nennt `klatch admin calls check` die Ursache."],
+  mail_failing: ["E-Mails können nicht gesendet werden", "Passwort-Links, Einladungen und Zusammenfassungen kommen nicht an.", "Prüfe den Mailserver und `--smtp`. Das Problem endet mit der nächsten gesendeten E-Mail."],
+  push_failing: ["Push-Benachrichtigungen können nicht gesendet werden", "Wer den Chat geschlossen hat, erfährt nichts von neuen Nachrichten.", "Erlaube dem Knoten den Zugang zum Internet auf Port 443. Prüfe nach 401 oder 403 seine Uhr und `--push-contact`."],
+  webhook_failing: ["Ein ausgehender Webhook schlägt fehl", "Sein Empfänger erhält Ereignisse verspätet oder gar nicht.", "Repariere den Empfänger oder entferne den Webhook. `klatch admin outgoing-webhook list` zeigt den Rückstand."],
+  before_post_failing: ["Der Before-Post-Webhook schlägt fehl", "Nachrichten werden abgelehnt oder mit `--before-post-failure allow` ungeprüft gespeichert.", "Repariere den Empfänger unter `--before-post-url`. Das Problem endet mit der nächsten geprüften Nachricht."],
+};

@@ -1,0 +1,35 @@
+// The server's problems in Spanish.
+
+import type { ProblemWords } from "./catalogue.ts";
+
+export const words: ProblemWords = {
+  disk_low: ["El disco está casi lleno", "Cuando se llene, el nodo rechazará mensajes y archivos.", "Libera espacio o amplía el volumen. Un plazo de conservación limita el crecimiento."],
+  writes_refused: ["El almacén rechaza las escrituras", "Nadie puede publicar en este nodo.", "Libera espacio o amplía el volumen. Las escrituras se reanudan solas."],
+  disk_failed: ["El disco ha fallado", "Nadie puede publicar en este nodo hasta que se reinicie.", "Busca la causa con `dmesg`, repara o sustituye el disco y reinicia el nodo."],
+  writes_stalled: ["Las escrituras no terminan", "Los mensajes de este nodo esperan y acaban fallando.", "Comprueba con `dmesg` si el disco responde. Si responde, reinicia el nodo."],
+  backup_failing: ["La copia continua falla", "En una restauración faltarían mensajes o archivos.", "Corrige la causa, que suele ser el bucket o sus credenciales. La copia se pone al día sola."],
+  backup_late: ["La copia continua va con retraso", "En una restauración faltarían los últimos mensajes o archivos.", "Espera a que termine la subida o usa una conexión más rápida con el bucket."],
+  backup_old: ["Ya no se hacen copias", "En una restauración faltaría más de una semana de mensajes.", "Ejecuta `klatch admin backup` y revisa su temporizador, o configura `--backup-bucket` en un nodo."],
+  disk_slow: ["El disco es lento", "Cada mensaje tiene que esperarlo.", "Detén otros programas que usen el disco o mueve el directorio de datos a uno más rápido."],
+  posts_slow: ["El envío es lento", "Hay que esperar a que se envíen los mensajes.", "`klatch admin stats` muestra si la causa es el disco o la CPU. Si no, revisa los otros nodos y el webhook previo a la publicación."],
+  cpu_busy: ["La CPU está al límite", "Las respuestas y las entregas se retrasan.", "Da más CPU al nodo, añade otro o reduce la carga. `klatch admin stats` muestra las operaciones más costosas."],
+  memory_low: ["La memoria se agota", "El nodo se ralentiza y el sistema puede terminarlo.", "Da más memoria al nodo o reduce `--memory`. Si `GOMEMLIMIT` está definido, auméntalo también."],
+  descriptors_low: ["Los descriptores de archivo se agotan", "Sin ellos, el nodo no acepta conexiones ni abre archivos.", "Aumenta `LimitNOFILE=` en la unidad de systemd, o `ulimit -n`, y reinicia el nodo."],
+  connections_refused: ["El nodo rechaza conexiones", "Algunas personas no pueden conectarse.", "Aumenta `--max-connections` y el límite de descriptores, o añade un nodo."],
+  requests_failing: ["Hay solicitudes que fallan", "Aparecen errores o esperas por los reintentos.", "Resuelve primero los otros problemas. Si no, el registro del nodo indica la causa, como una sobrecarga."],
+  requests_limited: ["Los límites rechazan muchas solicitudes", "Se frena a un cliente o a muchas personas con la misma dirección.", "El registro indica el cliente. Detenlo o aumenta `--rate-limit`. Detrás de un proxy, configura `--trusted-proxies`."],
+  certificate_expiring: ["El certificado TLS caduca pronto", "Después, los navegadores no se conectarán.", "Renueva los archivos de `--tls-cert` y `--tls-key`, sin reiniciar. Con `--acme-domain`, el nombre debe llevar a este nodo por el puerto 443."],
+  certificate_invalid: ["El certificado TLS no es válido", "Los navegadores no se conectan.", "Renueva los archivos de `--tls-cert` y `--tls-key`, sin reiniciar. Con `--acme-domain`, el nombre debe llevar a este nodo por el puerto 443."],
+  certificate_missing: ["No hay certificado TLS", "Los navegadores no pueden conectarse.", "Cada nombre de `--acme-domain` debe llevar a este nodo por el puerto 443. La respuesta de la autoridad está en el registro."],
+  not_ready: ["El nodo no está listo", "Los balanceadores no le envían clientes.", "Espera a que se ponga al día. Si no, resuelve sus otros problemas o inicia los nodos que espera."],
+  member_missing: ["Falta un nodo del clúster", "Menos nodos tienen cada mensaje. Sin mayoría se detienen los segundos factores, los mensajes programados y los plazos de conservación.", "Inicia el nodo o repara su red. Si no va a volver o se sustituyó su disco, ejecuta `klatch cluster leave --node ID`."],
+  no_quorum: ["El clúster no puede confirmar escrituras", "Nadie puede publicar en este nodo.", "Inicia los nodos o servidores NATS que faltan. `klatch cluster members` muestra qué espera cada nodo."],
+  versions_differ: ["Los nodos usan versiones distintas", "A los más antiguos les faltan funciones y pueden no aplicar las reglas nuevas.", "Termina la actualización, nodo a nodo."],
+  settings_differ: ["Los nodos tienen ajustes distintos", "Lo que cada persona puede hacer depende del nodo al que llegue.", "Da a estos ajustes el mismo valor en todos los nodos y reinicia los que cambies."],
+  provider_failing: ["No se puede usar el proveedor de identidad", "Nadie puede iniciar sesión con él.", "Revisa el proveedor, `--oidc-issuer` y si `--oidc-client-secret` ha caducado."],
+  livekit_failing: ["No se puede usar LiveKit", "Nadie puede iniciar una llamada ni unirse a ella.", "Inicia LiveKit. Si ya está en marcha, `klatch admin calls check` indica la causa."],
+  mail_failing: ["No se puede enviar correo", "No llegan los enlaces de contraseña, las invitaciones ni los resúmenes.", "Revisa el servidor de correo y `--smtp`. El problema termina con el próximo correo enviado."],
+  push_failing: ["No se pueden enviar notificaciones push", "Quien tenga el chat cerrado no se entera de los mensajes nuevos.", "Permite que el nodo acceda a internet por el puerto 443. Tras un 401 o 403, revisa su reloj y `--push-contact`."],
+  webhook_failing: ["Un webhook saliente falla", "Su receptor recibe los eventos tarde o no los recibe.", "Repara el receptor o elimina el webhook. `klatch admin outgoing-webhook list` muestra lo pendiente."],
+  before_post_failing: ["El webhook previo a la publicación falla", "Los mensajes se rechazan o, con `--before-post-failure allow`, se guardan sin revisar.", "Repara el receptor de `--before-post-url`. El problema termina con el próximo mensaje revisado."],
+};

@@ -1,0 +1,35 @@
+// The server's problems in French.
+
+import type { ProblemWords } from "./catalogue.ts";
+
+export const words: ProblemWords = {
+  disk_low: ["Le disque est presque plein", "Une fois le disque plein, le nœud refuse les messages et les fichiers.", "Libérez de l’espace ou agrandissez le volume. Une durée de conservation limite la croissance."],
+  writes_refused: ["Le stockage refuse les écritures", "Personne ne peut publier sur ce nœud.", "Libérez de l’espace ou agrandissez le volume. Les écritures reprennent d’elles-mêmes."],
+  disk_failed: ["Le disque est en panne", "Personne ne peut publier sur ce nœud avant son redémarrage.", "Cherchez la cause avec `dmesg`, réparez ou remplacez le disque, puis redémarrez le nœud."],
+  writes_stalled: ["Les écritures n’aboutissent pas", "Les messages de ce nœud attendent, puis échouent.", "Vérifiez avec `dmesg` que le disque répond. Si oui, redémarrez le nœud."],
+  backup_failing: ["La sauvegarde continue échoue", "Des messages ou des fichiers manqueraient après une restauration.", "Corrigez la cause, en général le bucket ou ses identifiants. La sauvegarde rattrape son retard d’elle-même."],
+  backup_late: ["La sauvegarde continue est en retard", "Les derniers messages ou fichiers manqueraient après une restauration.", "Attendez la fin de l’envoi ou utilisez une liaison plus rapide vers le bucket."],
+  backup_old: ["Les sauvegardes ont cessé", "Plus d’une semaine de messages manquerait après une restauration.", "Lancez `klatch admin backup` et vérifiez sa planification, ou définissez `--backup-bucket` sur un nœud."],
+  disk_slow: ["Le disque est lent", "Chaque message doit l’attendre.", "Arrêtez les autres programmes qui l’utilisent ou déplacez les données sur un disque plus rapide."],
+  posts_slow: ["L’envoi est lent", "Il faut attendre que les messages partent.", "`klatch admin stats` indique si le disque ou le processeur est en cause. Sinon, vérifiez les autres nœuds et le webhook de prépublication."],
+  cpu_busy: ["Le processeur est saturé", "Les réponses et les messages arrivent en retard.", "Donnez plus de processeur au nœud, ajoutez un nœud ou réduisez la charge. `klatch admin stats` montre les opérations les plus coûteuses."],
+  memory_low: ["La mémoire s’épuise", "Le nœud ralentit et le système risque de l’arrêter.", "Donnez plus de mémoire au nœud ou réduisez `--memory`. Si `GOMEMLIMIT` est défini, augmentez-le aussi."],
+  descriptors_low: ["Les descripteurs de fichiers s’épuisent", "Sans eux, le nœud ne peut ni accepter de connexions ni ouvrir de fichiers.", "Augmentez `LimitNOFILE=` dans l’unité systemd, ou `ulimit -n`, puis redémarrez le nœud."],
+  connections_refused: ["Le nœud refuse des connexions", "Certaines personnes ne peuvent pas se connecter.", "Augmentez `--max-connections` et la limite de descripteurs, ou ajoutez un nœud."],
+  requests_failing: ["Des requêtes échouent", "Des erreurs s’affichent, ou il faut attendre de nouvelles tentatives.", "Réglez d’abord les autres problèmes. Sinon, le journal du nœud donne la cause, par exemple une surcharge."],
+  requests_limited: ["Les limites refusent de nombreuses requêtes", "Un client est freiné, ou de nombreuses personnes ayant la même adresse.", "Le journal nomme le client. Arrêtez-le ou augmentez `--rate-limit`. Derrière un proxy, définissez `--trusted-proxies`."],
+  certificate_expiring: ["Le certificat TLS expire bientôt", "Les navigateurs refuseront ensuite de se connecter.", "Renouvelez les fichiers de `--tls-cert` et `--tls-key`, sans redémarrer. Avec `--acme-domain`, le nom doit mener à ce nœud sur le port 443."],
+  certificate_invalid: ["Le certificat TLS n’est pas valide", "Les navigateurs refusent de se connecter.", "Renouvelez les fichiers de `--tls-cert` et `--tls-key`, sans redémarrer. Avec `--acme-domain`, le nom doit mener à ce nœud sur le port 443."],
+  certificate_missing: ["Il n’y a pas de certificat TLS", "Les navigateurs ne peuvent pas se connecter.", "Chaque nom de `--acme-domain` doit mener à ce nœud sur le port 443. La réponse de l’autorité figure dans le journal."],
+  not_ready: ["Le nœud n’est pas prêt", "Les répartiteurs ne lui envoient aucun client.", "Attendez qu’il rattrape son retard. Sinon, réglez ses autres problèmes ou démarrez les nœuds qu’il attend."],
+  member_missing: ["Un nœud du cluster manque", "Moins de nœuds ont chaque message. Sans majorité, les seconds facteurs, les messages programmés et l’expiration s’arrêtent.", "Démarrez le nœud ou réparez son réseau. S’il ne doit pas revenir ou si son disque a été remplacé, lancez `klatch cluster leave --node ID`."],
+  no_quorum: ["Le cluster ne peut pas confirmer les écritures", "Personne ne peut publier sur ce nœud.", "Démarrez les nœuds ou serveurs NATS manquants. `klatch cluster members` indique ce que chaque nœud attend."],
+  versions_differ: ["Les nœuds utilisent des versions différentes", "Les plus anciens n’ont pas toutes les fonctions et peuvent ignorer les règles récentes.", "Terminez la mise à jour, un nœud à la fois."],
+  settings_differ: ["Les nœuds ont des réglages différents", "Ce que chacun peut faire dépend du nœud atteint.", "Donnez partout la même valeur à ces réglages, puis redémarrez les nœuds modifiés."],
+  provider_failing: ["Le fournisseur d’identité est inutilisable", "Personne ne peut se connecter par son intermédiaire.", "Vérifiez le fournisseur, `--oidc-issuer`, et si `--oidc-client-secret` a expiré."],
+  livekit_failing: ["LiveKit est inutilisable", "Personne ne peut lancer ni rejoindre un appel.", "Démarrez LiveKit. S’il fonctionne, `klatch admin calls check` donne la cause."],
+  mail_failing: ["Les e-mails ne partent pas", "Les liens de mot de passe, les invitations et les résumés n’arrivent pas.", "Vérifiez le serveur de messagerie et `--smtp`. Le problème prend fin au prochain e-mail envoyé."],
+  push_failing: ["Les notifications push ne partent pas", "Les personnes dont le chat est fermé ne sont pas averties des nouveaux messages.", "Laissez le nœud accéder à Internet sur le port 443. Après un 401 ou 403, vérifiez son horloge et `--push-contact`."],
+  webhook_failing: ["Un webhook sortant échoue", "Son destinataire reçoit les événements en retard, ou pas du tout.", "Réparez le destinataire ou supprimez le webhook. `klatch admin outgoing-webhook list` montre son retard."],
+  before_post_failing: ["Le webhook de prépublication échoue", "Les messages sont refusés ou, avec `--before-post-failure allow`, enregistrés sans contrôle.", "Réparez le destinataire de `--before-post-url`. Le problème prend fin au prochain message contrôlé."],
+};
