@@ -13,7 +13,8 @@ import (
 )
 
 func serveCommand() *cli.Command {
-	flags := config.Flags()
+	flags := append(config.Flags(), &cli.BoolFlag{Name: "check", DisableDefaultText: true,
+		Usage: "report what a start with these settings would refuse, and exit; it changes nothing, and works beside the running node"})
 	return &cli.Command{
 		Name:      "serve",
 		Usage:     "run a node",
@@ -37,5 +38,19 @@ func serve(c *cli.Context) error {
 	for _, line := range config.Misspelled(os.Environ()) {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: %s\n", line)
 	}
+	if c.Bool("check") {
+		return checkSettings(c)
+	}
 	return node.Run(c.Context, func() (config.Config, config.Texts, error) { return config.FromContext(c) }, c.App.Writer, c.App.ErrWriter)
+}
+
+func checkSettings(c *cli.Context) error {
+	settings, written, err := config.FromContext(c)
+	if err == nil {
+		err = node.Check(c.Context, settings, written, c.App.ErrWriter)
+	}
+	if err == nil {
+		fmt.Fprintln(c.App.Writer, "the settings are valid")
+	}
+	return err
 }

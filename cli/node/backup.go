@@ -33,11 +33,15 @@ func openBackup(ctx context.Context, c config.Config) (*continuous.Repository, e
 	}
 	switch err := checkRepository(ctx, r, engine.Position{}); {
 	case errors.Is(err, continuous.ErrForeign):
-		return nil, fmt.Errorf("%s is empty, but --backup-bucket has a backup. To get it back, run klatch admin restore %s --data %[1]s. For a new installation, use another prefix in the bucket", c.Data, c.Backup.Bucket)
+		return nil, emptyBesideBackup(c)
 	case err != nil:
 		return nil, fmt.Errorf("--backup-bucket: %w", err)
 	}
 	return r, nil
+}
+
+func emptyBesideBackup(c config.Config) error {
+	return fmt.Errorf("%s is empty, but --backup-bucket has a backup. To get it back, run klatch admin restore %s --data %[1]s. For a new installation, use another prefix in the bucket", c.Data, c.Backup.Bucket)
 }
 
 // isNew reports whether a store has no event but its node's key.

@@ -54,6 +54,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("GET /node", h.node)
 	mux.HandleFunc("GET /health", h.health)
 	mux.HandleFunc("GET /problems", h.listProblems)
+	mux.HandleFunc("GET /ports", h.ports)
 	mux.HandleFunc("GET /export", h.withData(h.export))
 	mux.HandleFunc("POST /backup", h.withData(h.backups.ServeHTTP))
 	mux.HandleFunc("POST /backup/done", h.backupDone)

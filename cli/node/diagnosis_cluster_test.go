@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -114,4 +115,18 @@ func TestProblemOfVersions(t *testing.T) {
 	}()
 	a.hearsFrom(examine(t, data, values{"join": a.members.Addr()}))
 	a.lacks("versions_differ")
+}
+
+func TestProblemsOnNATS(t *testing.T) {
+	brokers := natstest.Start(t, 1)
+	flags := values{"nats": brokers.URL(), "files-bucket": emptyBucket(t)}
+	a := examine(t, t.TempDir(), flags)
+	flags["strict-rooms"] = "on"
+	a.hearsFrom(examine(t, t.TempDir(), flags))
+	a.begins("settings_differ", "--strict-rooms")
+	brokers.Shutdown(0)
+	a.notices("no_quorum", true)
+	a.begins("no_quorum", "")
+	brokers.Start(0)
+	await(t, "the problem's end", func() bool { a.step(); return !a.diagnosis.monitor.Own().Has("no_quorum") })
 }

@@ -33,10 +33,7 @@ func openStream(c config.Config, common cluster.Config, store *storage.Store, b 
 		Objects: streamFolder(b, c.NATS.Stream), Streams: streamNames(b),
 		Verifier: func() jetstream.Verifier { return storage.NewInspection() },
 		Erased:   store.HasErased,
-		Running: func(ctx context.Context, stream string) (bool, error) {
-			use, err := inspectStream(ctx, b, stream)
-			return use.Running, err
-		},
+		Running:  streamRuns(b),
 		Unbound: func(ctx context.Context) (bool, error) {
 			use, err := inspectStream(ctx, b, c.NATS.Stream)
 			return use.unbound(), err
@@ -53,6 +50,14 @@ func openStream(c config.Config, common cluster.Config, store *storage.Store, b 
 			return nil
 		},
 	})
+}
+
+// streamRuns is for jetstream.Config.Running.
+func streamRuns(b *bucket.Bucket) func(context.Context, string) (bool, error) {
+	return func(ctx context.Context, stream string) (bool, error) {
+		use, err := inspectStream(ctx, b, stream)
+		return use.Running, err
+	}
 }
 
 // natsOptions reads the files once, to report mistakes. The library reads them again for each connection,

@@ -45,8 +45,7 @@ var ErrForeign = errors.New("the bucket has the backup of another installation")
 // Check returns ErrForeign unless the prefix is unused, or has history in common with a position. It then
 // tries to write an object, and removes it if it may.
 func (r *Repository) Check(ctx context.Context, have engine.Position) error {
-	all, err := r.catalog(ctx)
-	if err = cmp.Or(err, checkHistory(all, have)); err != nil {
+	if err := r.CheckHistory(ctx, have); err != nil {
 		return err
 	}
 	if err := r.put(ctx, "check", nil); err != nil {
@@ -56,6 +55,12 @@ func (r *Repository) Check(ctx context.Context, have engine.Position) error {
 		return explain(err)
 	}
 	return nil
+}
+
+// CheckHistory is the part of Check that only reads.
+func (r *Repository) CheckHistory(ctx context.Context, have engine.Position) error {
+	all, err := r.catalog(ctx)
+	return cmp.Or(err, checkHistory(all, have))
 }
 
 func checkHistory(all []*generation, have engine.Position) error {
