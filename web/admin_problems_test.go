@@ -37,7 +37,4 @@ func TestProblemsPage(t *testing.T) {
 	ada.ClickOn(`document.querySelector(".admin .leave")`)
 	ada.ClickOn(roomLink("Alerts"))
 	ada.Until("read the message", `document.body.textContent.includes("Problem: The before-post webhook fails")`)
-	if *shotsDir != "" {
-		ada.picture("problem-message")
-	}
 }

@@ -46,6 +46,7 @@ type diagnosis struct {
 	// The goroutine that looks owns these.
 	load        loadSample // of the last loadWindow
 	stalled     bool
+	unready     time.Time // when the node last was not ready
 	descriptors descriptorCount
 }
 
@@ -109,6 +110,9 @@ func (d *diagnosis) look(ctx context.Context, now time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	d.stalled = d.engine.Alive(ctx) != nil
+	if !d.engine.Ready() {
+		d.unready = now
+	}
 	d.load = d.meter.record(now)
 	d.monitor.Check(now)
 }

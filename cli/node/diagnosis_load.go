@@ -56,7 +56,8 @@ func (d *diagnosis) loadProblems() []feature.Problem {
 		Remedy:      "Fix the other problems first. Otherwise the node's log has the cause, such as overload.",
 		Find: finding(func() string {
 			l := &d.load
-			return describeIf(l.failed >= 10 && l.failed*100 >= l.reads.Count+l.posts.Count, "%d server errors in %s", l.failed, loadWindow)
+			ready := l.at.Sub(d.unready) > loadWindow+2*lookEvery // 503 is normal while a member catches up
+			return describeIf(ready && l.failed >= 10 && l.failed*100 >= l.reads.Count+l.posts.Count, "%d server errors in %s", l.failed, loadWindow)
 		}),
 	}, {
 		Name: "requests_limited", Title: "Limits refuse many requests", After: loadAfter,

@@ -96,6 +96,8 @@ func TestProblemsOfASlowDisk(t *testing.T) {
 		x.post()
 	}
 	x.lacks()
+	x.now = x.now.Add(time.Hour) // if the real disk was slow, what follows is no relapse
+	x.lacks()
 	x.disk.onSync.Store(new(func() error { <-time.After(1010 * time.Millisecond); return nil }))
 	for range 3 {
 		x.post()
