@@ -438,6 +438,7 @@ func walkCommunity(t *testing.T, n *node, admin, ann caller) {
 	for _, path := range []string{"/emoji", "/emoji/party/image", "/admin/emoji", "/admin/community", "/admin/audit"} {
 		admin.do("GET", path, nil).want(200)
 	}
+	admin.do("PUT", "/admin/problems/subscription", `{"subscribed":true}`).want(204)
 	admin.do("DELETE", "/admin/emoji/party", nil).want(204)
 	admin.do("DELETE", "/admin/community/logo", nil).want(200)
 	ann.do("POST", "/rooms", map[string]any{"name": "everybody"}).want(201)
