@@ -149,6 +149,25 @@ func TestSeeding(t *testing.T) {
 	converge(t, a, b)
 }
 
+// TestEarlierRunIsNotDialled: gossip still lists a killed node after its restart. Its dialler must end.
+func TestEarlierRunIsNotDialled(t *testing.T) {
+	t.Parallel()
+	a := openNode(t, vfs.NewMem(), engine.DurableOne)
+	b := openNodeSeeded(t, vfs.NewMem(), a)
+	eventually(t, "linked and ready", linked(a, b))
+	eventually(t, "gossip has the present run", func() bool {
+		a.cluster.mu.Lock()
+		defer a.cluster.mu.Unlock()
+		return a.cluster.members[b.cluster.origin] != nil
+	})
+	ended := make(chan bool, 1)
+	a.cluster.startWorker(func() {
+		a.cluster.keepLink(&member{origin: b.cluster.origin, boot: b.cluster.boot - 1, address: b.cluster.Addr()})
+		ended <- true
+	})
+	eventually(t, "the dialler has ended", func() bool { return len(ended) == 1 })
+}
+
 // openNodeSeeded opens a node that takes a snapshot when it is 100 events behind.
 func openNodeSeeded(t *testing.T, fs vfs.FS, join *node) *node {
 	t.Helper()

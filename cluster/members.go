@@ -248,7 +248,7 @@ func (c *Cluster) reportDuplicateID(now time.Time) {
 // two nodes the one with the lower origin dials.
 func (c *Cluster) keepLink(m *member) {
 	wait := redialLeast
-	for {
+	for !c.superseded(m) {
 		begun := time.Now()
 		err := c.dial(m)
 		if time.Since(begun) > linkTimeout {
@@ -271,6 +271,15 @@ func (c *Cluster) keepLink(m *member) {
 		}
 		wait = min(2*wait, redialMost)
 	}
+}
+
+// superseded reports whether a later run of a node has the same address. Dialling the earlier run would
+// replace the later one's link, and end the snapshot that it is receiving.
+func (c *Cluster) superseded(m *member) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := c.members[m.origin]
+	return now != nil && now.boot > m.boot && now.address == m.address
 }
 
 // dial opens a link to a member and serves it until it ends.

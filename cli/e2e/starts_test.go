@@ -180,7 +180,8 @@ func TestJoinDuringUpgrade(t *testing.T) {
 					n.killDuringJoin()
 				}
 				n.start()
-				if h.expectOn(n); n.hasLogged("the snapshot failed") || n.hasLogged("a snapshot is damaged") {
+				// A broken link may end a snapshot, but its content must not.
+				if h.expectOn(n); n.hasLogged("malformed snapshot") || n.hasLogged("from another version") || n.hasLogged("a snapshot is damaged") {
 					t.Error("the node has refused the snapshot")
 				}
 			})
