@@ -24,7 +24,7 @@ type nodeStats struct {
 	members   *membership         // nil: no cluster
 	backup    *continuous.Service // nil: none
 	answers   func() api.Stats
-	meter     *loadMeter
+	meter     *loadMeter // nil: none
 
 	mu      sync.Mutex
 	samples []latencySample // of recent requests, oldest first
@@ -71,6 +71,10 @@ func (f *nodeStats) read() api.NodeStats {
 	e, m, a := f.engine.Stats(), f.store.Metrics(), f.answers()
 	commits, delivered := f.recent(latencySample{time.Now(), e.Commits, e.DeliveryTime})
 	backup, _ := f.engine.LastBackup() // a failing disk must not hide the other figures
+	var lastMinute *api.RecentStats
+	if f.meter != nil {
+		lastMinute = f.meter.lastMinute((*core.Engine)(f.engine).Now())
+	}
 	return api.NodeStats{
 		RecentCommitTime: commits, RecentDeliveryTime: delivered, LastBackup: backup, Backup: backupStats(f.backup),
 		Node: f.store.Origin().String(), Version: version.Current().Version,
@@ -78,7 +82,7 @@ func (f *nodeStats) read() api.NodeStats {
 		Connections: f.admission.count(), Sessions: e.Sessions, RoomsLive: e.Rooms,
 		Posts: e.Posts, Events: e.Events, Deliveries: e.Deliveries, Commits: e.Batches,
 		CommitTime: quantilesOf(e.Commits), DeliveryTime: quantilesOf(e.DeliveryTime),
-		Cache: cacheStats(a, m), LastMinute: f.meter.lastMinute((*core.Engine)(f.engine).Now()),
+		Cache: cacheStats(a, m), LastMinute: lastMinute,
 		Store: api.StoreStats{
 			DiskBytes: m.DiskBytes, FreeBytes: m.FreeBytes, Compactions: count(m.Compactions), Refusing: m.Refusing, Unindexed: all - indexed,
 		},
