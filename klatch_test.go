@@ -20,6 +20,7 @@ import (
 	"github.com/klatch-chat/klatch"
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/storage"
 )
 
 // An embedded node has what the binary has, and Settings reaches the rest.
@@ -49,6 +50,23 @@ func TestDefaultsAndSettings(t *testing.T) {
 	}
 	send(t, "POST", s.url+"/api/v1/register", fmt.Sprintf(account, invite)).want(t, http.StatusCreated, `"role":"admin"`)
 	s.log.want(t, "klatch admin invite add --admin")
+}
+
+// A program keeps the store format that every release opens, unless it asks for the other.
+func TestStoreFormat(t *testing.T) {
+	t.Parallel()
+	for want, settings := range map[int]map[string]string{1: nil, 2: {"store-format": "2"}} {
+		data := t.TempDir()
+		s := openSite(t, klatch.Config{Data: data, Settings: settings})
+		s.do("ann", "POST", "/rooms/tea/messages", `{"body":"oolong"}`, http.StatusCreated)
+		check(t, s.chat.Close())
+		store, err := storage.Open(data, storage.Options{})
+		check(t, err)
+		if store.Format() != want {
+			t.Errorf("%v: format %d, want %d", settings, store.Format(), want)
+		}
+		check(t, store.Close())
+	}
 }
 
 func TestMCPDiscovery(t *testing.T) {

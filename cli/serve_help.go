@@ -15,7 +15,7 @@ var serveTopics = []struct{ title, patterns string }{
 	{"COMMON FLAGS", "config data addr public-url acme-domain trusted-proxies registration backup-bucket smtp max-upload"},
 	{"BEFORE A RESTART", "check"},
 	{"NETWORK AND TLS", "base-path tls-* acme-* heartbeat-* compression"},
-	{"STORAGE AND BACKUP", "memory files-bucket backup-* erase-every"},
+	{"STORAGE AND BACKUP", "memory files-bucket backup-* erase-every store-format"},
 	{"LIMITS", "max-* rate-limit *-quota strict-rooms"},
 	{"SINGLE SIGN-ON", "oidc-* mcp-oauth"},
 	{"CALLS", "livekit-* meeting-url"},

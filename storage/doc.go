@@ -48,7 +48,7 @@
 // erases for itself. One that catches up may get a blank post shortly before the edit that replaced it.
 //
 // In format 2 messages also expire (view_expiry.go), and events that no view depends on leave the log
-// (log_skip.go).
+// (log_skip.go), above all superseded read markers (erase_markers.go).
 //
 // # Limits
 //

@@ -216,6 +216,10 @@ func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
 		n := len(list)
 		list = slices.DeleteFunc(list, func(l loggedEvent) bool { return l.head.Stamp > x.order.Stamp() })
 		more = len(list) == n
+		if err := x.dropMarkers(list); err != nil {
+			return false, err
+		}
+		list = slices.DeleteFunc(list, isMarker)
 		trial := newErasure(newTx(x.s, heads{format: x.s.Format(), expired: lastPossibleID.Stamp()}))
 		due := list[:0]
 		for _, l := range list {

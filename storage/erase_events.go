@@ -87,9 +87,6 @@ func (x *erasure) superseded(e *engine.Event) (bool, error) {
 		return false, nil
 	}
 	switch p := e.Payload.(type) {
-	case *engine.Read:
-		marker, err := parseExpiry(x.get(idKey(kindMarker, e.User, e.Room)))
-		return p.Message.Compare(marker) < 0, err
 	case *engine.Reacted:
 		r, err := readReaction(x, reactionKey(e.Room, p.Message, e.User, p.Emoji))
 		return e.ID().Compare(r.version) < 0, err

@@ -25,6 +25,19 @@ func (w *world) expire(events int) {
 	}
 }
 
+// readMuch changes to format 2 without a retention, and adds read markers, of which most supersede others.
+func (w *world) readMuch(markers int) {
+	for n := range 1 + markers {
+		i, ref := w.rng.IntN(len(w.origins)), w.messages[w.rng.IntN(len(w.messages))]
+		w.now[i]++
+		e := &engine.Event{Origin: w.origins[i], Seq: uint64(len(w.logs[w.origins[i]]) + 1), Stamp: engine.Stamp(w.now[i]), Kind: engine.KindExpired, Payload: &engine.Expired{}}
+		if n > 0 {
+			e.Kind, e.Room, e.User, e.Payload = engine.KindRead, ref.Room, w.users[w.rng.IntN(len(w.users))], &engine.Read{Message: ref.Message}
+		}
+		w.add(e)
+	}
+}
+
 func (w *world) expiredBefore() map[engine.ID]engine.ID {
 	before := map[engine.ID]engine.ID{}
 	for _, e := range w.all {
@@ -106,7 +119,7 @@ func (w *world) remaining(repeats map[engine.ID]engine.ID) (events []*engine.Eve
 // have the same bytes, and answer as if nothing had been erased.
 func TestErasureModel(t *testing.T) {
 	t.Parallel()
-	for i := range testenv.Seeds(t, max(*histories/10, 2)) {
+	for i := range testenv.Seeds(t, max(*histories/10, 4)) {
 		if seed := *firstSeed + i; !t.Run(fmt.Sprint(seed), func(t *testing.T) { eraseHistory(t, seed) }) {
 			return
 		}
@@ -147,6 +160,11 @@ func eraseHistory(t *testing.T, seed uint64) {
 			w.step()
 		}
 	}
+	format := 1 + int(seed%2)
+	if seed%4 >= 2 {
+		w.readMuch(150)
+		format = 2
+	}
 	repeats := w.settleRepeats()
 	nodes := make([]erasingNode, 3)
 	for i := range nodes {
@@ -176,7 +194,7 @@ func eraseHistory(t *testing.T, seed uint64) {
 		}
 		(&check{t: t, s: n.Store, o: newOracle(w.remaining(repeats)), w: w, rng: rng}).all()
 	}
-	checkErased(t, nodes[0].Store, w, rng, 1+int(seed%2))
+	checkErased(t, nodes[0].Store, w, rng, format)
 }
 
 // act does one thing with a node, and names it.
@@ -272,7 +290,7 @@ func checkErased(t *testing.T, s *Store, w *world, rng *rand.Rand, format int) {
 	}
 }
 
-// checkShown fails for a body in the log that no view has.
+// checkShown fails for a body in the log that no view has, and in format 2 for such a read marker.
 func checkShown(t *testing.T, s *Store, e *engine.Event) {
 	t.Helper()
 	var body string
@@ -282,6 +300,10 @@ func checkShown(t *testing.T, s *Store, e *engine.Event) {
 		body, id = p.Body, e.ID()
 	case *engine.Edited:
 		body = p.Body
+	case *engine.Read:
+		if s.Format() > 1 && e.Seq > 1 && p.Message != must(s.Marker(e.Room, e.User)) {
+			t.Errorf("the log still has the superseded marker %s/%d", e.Origin, e.Seq)
+		}
 	}
 	if strings.TrimSpace(body) == "" {
 		return

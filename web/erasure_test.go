@@ -124,7 +124,7 @@ func (c *caller) outliveRoot(room, body string) {
 // TestRetention sets a retention in the page, and follows the messages out of an open page and a closed one.
 func TestRetention(t *testing.T) {
 	t.Parallel()
-	ada, n, a, _, room := cafe(t)
+	ada, n, a, _, room := cafe(t, "--store-format", "1")
 	var held struct{ ID string }
 	a.call("POST", "/rooms", map[string]string{"name": "legal"}, &held)
 	say(a, held.ID, "evidence")

@@ -29,8 +29,8 @@ const (
 	longKeep     = 3600 // longer than a run, and shorter than most skews of a clock
 )
 
-// archivist is an administrator who orders erasures during all faults, switches to store format 2 in the
-// middle of the run, and sets retentions and holds. Its rooms are private, so only its own checks see them.
+// archivist is an administrator who orders erasures during all faults, and from the middle of the run
+// sets retentions and holds. Its rooms are private, so only its own checks see them.
 // The erasures concern all rooms, and the other checks show that they lose nothing there.
 type archivist struct {
 	user

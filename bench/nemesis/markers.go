@@ -151,6 +151,21 @@ func (r *run) markerViews(ctx context.Context, want map[string]string) (views []
 	return views
 }
 
+// findSupersededMarkers notes those that the last erasure has left in the users' rooms.
+func (r *run) findSupersededMarkers(ctx context.Context) error {
+	return r.fleet.each(func(n *node) error {
+		logged, err := r.loggedMarkers(ctx, n)
+		for key, ids := range logged {
+			if slices.Sort(ids); len(slices.Compact(slices.Clone(ids))) > 2 { // the first event of a log stays too
+				r.archivist.note(func(h *erasureHistory) {
+					h.residue = append(h.residue, fmt.Sprintf("the log of node %d has superseded markers of %s: %v", n.index, key, ids))
+				})
+			}
+		}
+		return err
+	})
+}
+
 // stored returns the newest marker in the log; "" if there is none.
 func (v *markerView) stored(key string) (newest string) {
 	for _, id := range v.logged[key] {

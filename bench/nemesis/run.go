@@ -331,6 +331,7 @@ func (r *run) finale(ctx context.Context) *Answers {
 	a.markers = append(a.markers, r.storedMarkers(ctx)...)
 	if r.archivist != nil {
 		r.last(r.archivist.inspect(ctx, r.warden))
+		r.last(r.findSupersededMarkers(ctx))
 		r.progress("erased")
 	}
 	if r.config.NATS {

@@ -69,18 +69,24 @@ func (s *said) String() string {
 func newGroup(t *testing.T, binary string, size int, args ...string) *group {
 	t.Helper()
 	g := &group{t: t, binary: binary}
-	for i := range size {
-		n := &groupNode{t: t, binary: binary, data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: freeAddress(t), cluster: freeAddress(t)}
-		n.args = append([]string{"--rate-limit", "off", "--memory", "32MiB", "--cluster-addr", n.cluster}, args...)
-		n.environ = []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}
-		if i > 0 {
-			n.args = append(n.args, "--join", g.nodes[0].cluster)
-		}
-		g.nodes = append(g.nodes, n)
-		n.start()
-		t.Cleanup(n.end)
+	for range size {
+		g.add(args...).start()
 	}
 	return g
+}
+
+// add returns a new node that joins the first one when it starts.
+func (g *group) add(args ...string) *groupNode {
+	t := g.t
+	n := &groupNode{t: t, binary: g.binary, data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: freeAddress(t), cluster: freeAddress(t)}
+	n.args = append([]string{"--rate-limit", "off", "--memory", "32MiB", "--cluster-addr", n.cluster}, args...)
+	n.environ = append(formatEnviron(t), "KLATCH_AUTH_JWT_SECRET="+groupSecret)
+	if len(g.nodes) > 0 {
+		n.args = append(n.args, "--join", g.nodes[0].cluster)
+	}
+	g.nodes = append(g.nodes, n)
+	t.Cleanup(n.end)
+	return n
 }
 
 // Ports are tried in turn, so that parallel tests do not get the same one.

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -28,6 +29,22 @@ func oldBinary(t *testing.T) string {
 		t.Fatal("these tests take one release in TEST_RELEASES: make check-upgrade runs them for each")
 	}
 	return selected[0].Binary(t)
+}
+
+// oldFormat returns the newest store format that the old binary opens.
+func oldFormat(t *testing.T) int {
+	if help, _ := exec.Command(oldBinary(t), "admin", "--help").Output(); bytes.Contains(help, []byte("retention")) {
+		return 2
+	}
+	return 1
+}
+
+// formatEnviron keeps the installations of make check-upgrade in a format that the old binary opens.
+func formatEnviron(t *testing.T) []string {
+	if (strings.Contains(t.Name(), "Upgrade") || strings.Contains(t.Name(), "Downgrade")) && oldFormat(t) == 1 {
+		return []string{"KLATCH_STORE_FORMAT=1"}
+	}
+	return nil
 }
 
 // needOldWithout skips the test unless the old binary lacks a feature: the help of

@@ -18,6 +18,7 @@ var errFilesInUse = &engine.Error{Code: engine.CodeUnavailable, Message: "a back
 func (n *node) erasureSettings(c config.Config, store *storage.Store, uploads *files.Store, now func() time.Time) erasure.Config {
 	type progress = func(phase string, done, total uint64)
 	settings := erasure.Config{Every: c.EraseEvery, Now: now, Logger: n.log}
+	settings.StartInFormat2 = c.StoreFormat == 2 || c.StoreFormat == 0 && !n.embedded()
 	settings.Steps = []erasure.Step{func(ctx context.Context, order engine.ID, tell progress) error {
 		if done, err := store.HasErased(order); done || err != nil {
 			return err

@@ -3,6 +3,7 @@ package core
 import (
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -40,6 +41,8 @@ type committer struct {
 	stats   *commitStats
 	outlets outlets
 	appMode bool // set before the first write
+
+	found atomic.Pointer[func(*Batch) error] // see first_account.go
 
 	mu       sync.Mutex
 	wake     sync.Cond // waiting non-empty, or closed

@@ -35,7 +35,7 @@ func (b *Batch) fill(ws []write, errs []error) error {
 			return fmt.Errorf("refused after its first event: %w", errs[i])
 		}
 	}
-	return nil
+	return b.followFirstAccount()
 }
 
 // Store returns the state before the batch.

@@ -18,8 +18,8 @@
 //     (clock.go), or that the person who set the retention has confirmed.
 //   - Only a node that is in contact with more than half of the members expires messages. Others may
 //     have missed a hold.
-//   - The store changes to format 2 only after an administrator has confirmed it, and only if every
-//     member is reachable and supports it.
+//   - A store with accounts changes to format 2 only after an administrator has confirmed it, and only if
+//     every member is reachable and supports it. A new one may start in it: see format.go.
 //
 // # Rejected alternatives
 //
@@ -41,7 +41,7 @@ var conflict = []core.Code{core.CodeConflict}
 // Feature is the feature. Its commands are in cli/admin, because they make several requests.
 var Feature = feature.Feature{
 	Name: "erasure", Summary: "erasure of deleted content, retention and holds", CatchUp: true, Start: feature.With(startService),
-	Records: lifecycle.List(reports, orders, policies, policyIndex, timelines, Holds),
+	Records: lifecycle.List(reports, orders, policies, policyIndex, timelines, Holds, formatOnly),
 	Operations: []feature.Operation{{
 		ID: "adminGetErasure", Access: feature.Admin, Summary: "How far each node has erased deleted content",
 		Method: "GET", Path: "/admin/erasure", Handler: feature.Handle(getErasure),
@@ -55,7 +55,7 @@ var Feature = feature.Feature{
 		ID: "adminSetRetention", Access: feature.Admin, Summary: "Set how long the server keeps messages. A shorter time needs confirm; without it the response is a preview",
 		Method: "PUT", Path: "/admin/retention", Example: `{"keep_s":0}`, Errors: conflict, Handler: feature.Handle(setRetention),
 	}, {
-		ID: "adminEnableRetention", Access: feature.Admin, Summary: "Change to store format 2, which older versions cannot open. Without confirm the response is a preview",
+		ID: "adminEnableRetention", Access: feature.Admin, Summary: "Enable retention and change to store format 2, which older versions cannot open. Without confirm the response is a preview",
 		Method: "POST", Path: "/admin/retention/enable", Example: `{}`, Errors: conflict, Handler: feature.Handle(enableRetention),
 	}, {
 		ID: "getRoomRetention", Access: feature.RoomRead, Summary: "How long a room keeps messages",

@@ -15,7 +15,9 @@ import (
 // Retention is how long the server keeps messages.
 type Retention struct {
 	Keep    int64 `json:"keep_s" schema:"minimum=0"` // 0: forever
-	Enabled bool  `json:"enabled"`                   // the store has format 2
+	Enabled bool  `json:"enabled"`                   // an administrator has enabled retention
+	// StoreFormat is 1 or 2. Older nodes leave it out: they have 2 exactly if retention is enabled.
+	StoreFormat int `json:"store_format,omitempty"`
 	// BlockedBy lists the members that prevent the change to format 2: they are away or unsupported.
 	BlockedBy []ErasureNode `json:"blocked_by"`
 	// Paused says why this node would expire nothing at present.
@@ -52,7 +54,7 @@ func getRetention(_ context.Context, c *feature.Call, _ feature.None) (Retention
 	if err := cmp.Or(err1, err2, err3, err4); err != nil {
 		return Retention{}, err
 	}
-	r := Retention{Keep: ofServer.Keep, Enabled: s.enabled(), BlockedBy: s.blockers(), Rooms: []RetentionRoom{}}
+	r := Retention{Keep: ofServer.Keep, Enabled: s.enabled(), StoreFormat: from.Format(), BlockedBy: s.blockers(), Rooms: []RetentionRoom{}}
 	rooms, delay, inUse := map[core.ID]RetentionRoom{}, now.delay(ofServer), ofServer.Keep != 0
 	for id, own := range settings {
 		room, err := from.Room(id)

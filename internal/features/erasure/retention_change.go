@@ -27,10 +27,11 @@ type RoomRetentionChange struct {
 	DryRun  bool   `json:"dry_run,omitempty"` // change nothing, also if no confirmation is needed
 }
 
-// RetentionEnabling changes the store to format 2 without setting a retention.
+// RetentionEnabling enables retention and store format 2, without setting a retention.
 type RetentionEnabling struct {
-	Confirm bool `json:"confirm,omitempty"`
-	DryRun  bool `json:"dry_run,omitempty"` // change nothing, also with confirm
+	FormatOnly bool `json:"format_only,omitempty"` // change only the store's format
+	Confirm    bool `json:"confirm,omitempty"`
+	DryRun     bool `json:"dry_run,omitempty"` // change nothing, also with confirm
 }
 
 // RetentionResult is what a change removes, or would remove.
@@ -45,6 +46,8 @@ type RetentionResult struct {
 	HeldRooms int `json:"held_rooms,omitempty" schema:"minimum=1"`
 	// UpgradesStore is true for a change to store format 2, which older versions cannot open.
 	UpgradesStore bool `json:"upgrades_store"`
+	// Enables is true if the only change is to enable retention, because the store has format 2 already.
+	Enables bool `json:"enables,omitempty"`
 }
 
 func checkKeep(keep *int64) error {
@@ -138,7 +141,8 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 	if err != nil {
 		return r, err
 	}
-	if r.UpgradesStore = p.inForce.Keep != 0 && !s.enabled(); r.UpgradesStore {
+	enables := p.inForce.Keep != 0 && !s.enabled()
+	if r.UpgradesStore = enables && !s.hasFormat(); enables {
 		if !c.admin {
 			return r, &core.Error{Code: core.CodeForbidden, Message: "retention is not enabled on this server: ask an administrator to enable it"}
 		}
@@ -146,7 +150,7 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 			return r, err
 		}
 	}
-	asks := p.shortens || r.UpgradesStore
+	asks := p.shortens || enables
 	if asks {
 		if err := c.count(ctx, s, p, &r); err != nil {
 			return r, err
@@ -155,8 +159,8 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 	if c.dry || asks && !c.confirm {
 		return r, unchanged(ctx, c.Call)
 	}
-	if r.UpgradesStore {
-		if _, err := c.Engine.EnableExpiry(ctx); err != nil {
+	if enables {
+		if _, err := s.enable(ctx); err != nil {
 			return r, err
 		}
 	}
@@ -229,19 +233,23 @@ func (c change) count(ctx context.Context, s *Service, p plan, r *RetentionResul
 
 func enableRetention(ctx context.Context, c *feature.Call, in RetentionEnabling) (r RetentionResult, err error) {
 	s := serviceOf(c.Engine)
-	if s.enabled() {
+	if s.enabled() || in.FormatOnly && s.hasFormat() {
 		return RetentionResult{Applied: !in.DryRun}, unchanged(ctx, c)
 	}
 	if err := s.checkMembers(); err != nil {
 		return r, err
 	}
-	if r.UpgradesStore = true; !in.Confirm || in.DryRun {
+	if r.UpgradesStore, r.Enables = !s.hasFormat(), s.hasFormat(); !in.Confirm || in.DryRun {
 		return r, unchanged(ctx, c)
 	}
 	if s.store == nil {
 		return r, errNoService
 	}
-	c.Receipt, err = c.Engine.EnableExpiry(ctx)
+	if in.FormatOnly {
+		c.Receipt, err = c.Engine.Write(ctx, s.changeFormatOnly)
+	} else {
+		c.Receipt, err = s.enable(ctx)
+	}
 	r.Applied = err == nil
 	return r, err
 }
@@ -251,7 +259,7 @@ var errNoService = &core.Error{Code: core.CodeConflict, Message: "this program d
 // blockers returns the members that prevent the change to format 2.
 func (s *Service) blockers() []ErasureNode {
 	list := []ErasureNode{}
-	if s.enabled() {
+	if s.hasFormat() {
 		return list
 	}
 	for _, m := range s.members() {
@@ -264,6 +272,9 @@ func (s *Service) blockers() []ErasureNode {
 
 // checkMembers returns why the store cannot change to format 2 now, or nil.
 func (s *Service) checkMembers() error {
+	if s.hasFormat() {
+		return nil
+	}
 	var reasons []string
 	for _, m := range s.blockers() {
 		if m.State == StateAway {

@@ -17,6 +17,8 @@ import (
 type Config struct {
 	// Every is the time between two orders. With zero there are only those of administrators.
 	Every time.Duration
+	// StartInFormat2 gives that store format to an installation whose first account this node creates.
+	StartInFormat2 bool
 	// Steps erase this node's data up to an order. They run in sequence, and again after an error.
 	Steps []Step
 	// Members lists the cluster, this node included; nil for a single node. It is empty until the node
@@ -99,6 +101,9 @@ func Start(e *core.Engine, c Config) *Service {
 	s := newService(e, c)
 	s.store = e.Store().(store)
 	s.load()
+	if c.StartInFormat2 {
+		e.WithFirstAccount(s.startInFormat2)
+	}
 	loops := []func(context.Context){s.runEraser, s.runReporter, s.runExpirer, s.runClock}
 	if c.Every > 0 {
 		loops = append(loops, s.runScheduler)
@@ -159,10 +164,6 @@ func sleep(ctx context.Context, d time.Duration, wake ...<-chan struct{}) bool {
 }
 
 func (s *Service) now() core.Time { return core.Time(s.Now().UnixMilli()) }
-
-func (s *Service) enabled() bool {
-	return s.engine.Store().Format() >= expiryFormat
-}
 
 func (s *Service) members() []Member {
 	if s.Members == nil {

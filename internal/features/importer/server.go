@@ -226,7 +226,10 @@ func (s *Server) write(l *log, size int) (err error) {
 	}
 	for some := range slices.Chunk(events, max(size, 1)) {
 		for end := time.Now().Add(writeTimeout); ; time.Sleep(100 * time.Millisecond) {
-			if err = s.Apply(context.Background(), some); !errors.Is(err, core.ErrUnavailable) || time.Now().After(end) {
+			if err = s.Engine.PrepareImport(context.Background()); err == nil {
+				err = s.Apply(context.Background(), some)
+			}
+			if !errors.Is(err, core.ErrUnavailable) || time.Now().After(end) {
 				break
 			}
 		}

@@ -2580,7 +2580,7 @@ export interface ReportedRoom {
 export interface Retention {
   /** 0: forever */
   keep_s: number;
-  /** The store has format 2 */
+  /** An administrator has enabled retention */
   enabled: boolean;
   /** Lists the members that prevent the change to format 2: they are away or unsupported */
   blocked_by: ErasureNode[];
@@ -2590,6 +2590,8 @@ export interface Retention {
   rooms: RetentionRoom[];
   /** Says why this node would expire nothing at present */
   paused?: string;
+  /** 1 or 2. Older nodes leave it out: they have 2 exactly if retention is enabled */
+  store_format?: number;
 }
 
 /** Sets how long the server keeps messages */
@@ -2601,11 +2603,13 @@ export interface RetentionChange {
   dry_run?: boolean;
 }
 
-/** Changes the store to format 2 without setting a retention */
+/** Enables retention and store format 2, without setting a retention */
 export interface RetentionEnabling {
   confirm?: boolean;
   /** Change nothing, also with confirm */
   dry_run?: boolean;
+  /** Change only the store's format */
+  format_only?: boolean;
 }
 
 /** What a change removes, or would remove */
@@ -2621,6 +2625,8 @@ export interface RetentionResult {
   upgrades_store: boolean;
   /** Messages before this time go; absent unless the change shortens */
   before?: string;
+  /** True if the only change is to enable retention, because the store has format 2 already */
+  enables?: boolean;
   /** Counts further rooms whose old messages go when their hold is lifted. Only for administrators */
   held_rooms?: number;
 }
