@@ -32,15 +32,15 @@ type alert struct {
 	since        time.Time
 }
 
-func readAlert(t *testing.T, expression string) *alert {
-	m := regexp.MustCompile(regexp.QuoteMeta(expression) + ` > (\d+)\s+for: (\w+)`).FindStringSubmatch(readDoc(t, "alerts.yml"))
-	if m == nil {
-		t.Fatalf("no alert has the expression %s", expression)
+// readLateAlert returns the alert for the problem backup_late, with the threshold of docs/monitoring.md.
+func readLateAlert(t *testing.T) *alert {
+	m := regexp.MustCompile(`problem="backup_late"} == 1\s+for: (\w+)`).FindStringSubmatch(readDoc(t, "alerts.yml"))
+	if m == nil || !regexp.MustCompile("`backup_late` . it is three minutes behind").MatchString(readDoc(t, "monitoring.md")) {
+		t.Fatal("the alert for backup_late, or its threshold, has changed")
 	}
-	above, err1 := time.ParseDuration(m[1] + "s")
-	lasts, err2 := time.ParseDuration(m[2])
-	must(t, errors.Join(err1, err2))
-	return &alert{above: above, lasts: lasts}
+	lasts, err := time.ParseDuration(m[1])
+	must(t, err)
+	return &alert{above: 3 * time.Minute, lasts: lasts}
 }
 
 func (a *alert) fires(value time.Duration) bool {
@@ -82,7 +82,7 @@ func TestRestoreModelFaults(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			live(t, func(t *testing.T, n *node) {
 				m := &faultModel{node: n, random: rand.New(rand.NewPCG(seed, 2))}
-				late := readAlert(t, "klatch_backup_lag_seconds")
+				late := readLateAlert(t)
 				n.backup.cfg.Peers, n.backup.cfg.Keep = m.askPeer, 10*time.Minute
 				n.run()
 				truthful := time.Now()
