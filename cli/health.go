@@ -43,7 +43,7 @@ func health(c *cli.Context) error {
 	case unready != nil || !c.Bool("strict"):
 		return unready
 	case unlisted != nil:
-		return fmt.Errorf("the node does not list its problems, perhaps because it runs an older version: %w", unlisted)
+		return fmt.Errorf("list the problems: %w", unlisted)
 	case len(list.Problems) > 0:
 		return fmt.Errorf("problems found: %d", len(list.Problems))
 	}

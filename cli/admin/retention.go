@@ -16,7 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
 
-const formatWarning = "change the store of every node to format 2, which older versions of klatch cannot open (only a backup from before leads back)"
+const formatWarning = "change the store of every node to format 2, which older versions of klatch cannot open (those before v0.3.0; only a backup from before leads back)"
 
 func retentionCommand() *cli.Command {
 	room := func() cli.Flag { return &cli.StringFlag{Name: "room", Usage: "for this `ROOM` instead of the server"} }
@@ -36,7 +36,7 @@ func retentionCommand() *cli.Command {
 		newCommand(&cli.Command{
 			Name: "enable", Usage: "enable retention and store format 2, in which the log can shrink",
 			Description: "Owners can then set the retention of their rooms, and the messages of deleted rooms expire. In format 2, which new installations have, erasure frees the space of old read markers. " +
-				"Every member of the cluster must be running and upgraded. Older versions of klatch cannot open the data afterwards: make a backup first.\n\n" +
+				"Every member of the cluster must be running and upgraded. Releases before v0.3.0 cannot open the data afterwards: make a backup first.\n\n" +
 				"Example:\n   klatch admin retention enable",
 			Flags: append(destroyFlags(), &cli.BoolFlag{Name: "format-only", Usage: "change only the store's format"}),
 		}, func(e *adminCommand) error {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -60,12 +61,19 @@ func (d *diagnosis) describeMembers(wrong func(self, other cluster.Member) strin
 }
 
 func (d *diagnosis) findMissingMembers() string {
+	members, reached := 1, 1
 	missing := d.describeMembers(func(_, m cluster.Member) string {
+		if members++; m.Reachable() {
+			reached++
+		}
 		if m.State == cluster.StateLeft {
 			return "was stopped"
 		}
 		return describeIf(!m.Reachable(), "is out of reach (%s)", cmp.Or(m.Problem, string(m.State)))
 	})
+	if !core.IsMajority(reached, members) && d.node.members.gossip != nil {
+		missing = fmt.Sprintf("%d of %d members are no majority: %s", reached, members, missing)
+	}
 	return cmp.Or(missing, describeIf(d.engine.Alone(), "no member responds at --join %s", strings.Join(d.config.Join, ",")))
 }
 
@@ -78,6 +86,6 @@ func (d *diagnosis) findNoQuorum() string {
 
 func (d *diagnosis) findOtherVersions() string {
 	return d.describeMembers(func(self, m cluster.Member) string {
-		return describeIf(m.Version != "" && (m.Version != self.Version || m.Older), "runs %s, not %s", m.Version, self.Version)
+		return describeIf(m.Version != "" && (m.Version != self.Version || m.Older), "runs %s, not %s%s", m.Version, self.Version, describeIf(m.Older, ", and is older"))
 	})
 }

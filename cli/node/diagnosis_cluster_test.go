@@ -82,7 +82,7 @@ func TestProblemsOfMembers(t *testing.T) {
 	succeed(t, b.stop())
 	a.notices("member_missing", true)
 	a.notices("no_quorum", true)
-	a.begins("member_missing", b.members.Node())
+	a.begins("member_missing", "1 of 2 members are no majority: node "+b.members.Node())
 	a.begins("no_quorum", "")
 	if a.lacks(); !slices.Contains(a.diagnosis.monitor.List().Unchecked, b.members.Node()) {
 		t.Error("the stopped node counts as checked")
