@@ -32,6 +32,7 @@ export class VirtualListController {
   private wanted = ""; // the row that is to have it
   private current = "";
   private shownCurrent = "";
+  private currentInView = false;
   private nearEnd: () => void = () => undefined;
 
   /** Takes the rows that are to be drawn now; current is to be in view whenever it becomes another one. */
@@ -39,7 +40,8 @@ export class VirtualListController {
     this.current = current;
     this.nearEnd = nearEnd;
     if (keys === this.keys) return;
-    if (this.keys.length === 1) this.shownCurrent = ""; // the open room may arrive before the others
+    // The open room may arrive before the others, or before a page of those above it.
+    if (this.keys.length === 1 || (this.currentInView && keys.length > this.keys.length + 1)) this.shownCurrent = "";
     this.keys = keys;
     this.places = new Map(keys.map((key, i) => [key, i]));
   }
@@ -121,6 +123,8 @@ export class VirtualListController {
     const { listTop } = this;
     const first = Math.floor(-listTop / height);
     const last = Math.ceil((this.view!.clientHeight - listTop) / height);
+    const at = this.places.get(this.current);
+    this.currentInView = at !== undefined && at >= first && at < last;
     this.note(first, listTop, height);
     this.cover(first, last);
     if (last + loadAhead >= this.keys.length) this.nearEnd();
