@@ -71,7 +71,10 @@ func (c *Cluster) awaitsSurvivorLocked() bool {
 		record, listed := c.roster[o]
 		return !listed || record.Left
 	})
-	found := len(c.links)+1 >= c.roster.size() // nobody else is left to wait for
+	found := true // if all members are linked, nobody is left to wait for
+	for o, record := range c.roster {
+		found = found && (o == c.origin || record.Left || c.links[o] != nil)
+	}
 	for o, l := range c.links {
 		p := l.peerStatus.Load()
 		current := p.Sent != 0 && (len(p.Survivors) == 0 || slices.Contains(p.Survivors, c.origin))

@@ -108,3 +108,13 @@ func TestAnyTwoStartAfterPowerCut(t *testing.T) {
 	a = bootAfter(t, weekend, a.fs, b)
 	eventually(t, "both serve", linked(a, b))
 }
+
+// A link exists a moment before its peer is in the roster.
+func TestNewcomerDoesNotCountAsTheAbsentMember(t *testing.T) {
+	newcomer := &link{}
+	newcomer.peerStatus.Store(&peerStatus{})
+	c := &Cluster{origin: 1, roster: roster{1: {}, 2: {}}, survivors: []engine.Origin{2}, links: map[engine.Origin]*link{3: newcomer}}
+	if !c.awaitsSurvivorLocked() {
+		t.Error("the node has stopped waiting")
+	}
+}
