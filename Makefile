@@ -44,11 +44,11 @@ test: build
 # The pages of docs that are made of the code; a test fails when they are stale.
 docs:
 	@$(GO) test ./engine/api ./engine/realtime -run 'DocsAreGenerated|I9Permissions' -docs.update
-	$(GO) test ./internal/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
+	$(GO) test ./internal/tools/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
 
 # Writes the list of the public Go API, and the facade in package engine. A test fails when either is stale.
 api:
-	@$(GO) run ./internal/apilist update
+	@$(GO) run ./internal/tools/apilist update
 
 # Installs the missing tools of the checks.
 setup:

@@ -53,7 +53,7 @@ check-api: have-releases
 	@export $(SETTINGS)
 	old=$$(mktemp -d)
 	trap 'rm -rf "$$old"' EXIT
-	go build -o "$$old/apilist" ./internal/apilist
+	go build -o "$$old/apilist" ./internal/tools/apilist
 	for commit in $(RELEASED); do
 		mkdir "$$old/$$commit"
 		git archive $$commit | tar -x -C "$$old/$$commit"

@@ -40,7 +40,7 @@ test-sample: tools
 # A sample of short tests whose process is paused at random for 50 to 300 ms: one that fails depends on a short
 # real timeout. STARVED replaces the sample with packages and flags, such as STARVED='./engine/client -count 20'.
 check-starved: build
-	@$(GO) build -o bin/starve ./internal/starve
+	@$(GO) build -o bin/starve ./internal/tools/starve
 	$(if $(STARVED),$(TEST) -p 1 $(STARVED),$(TESTENV) .ci/sample $(SEED) $(call rounds,50,3600) -short) \
 		-exec 'env GOMAXPROCS=1 "$(CURDIR)/bin/starve"'
 

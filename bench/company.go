@@ -14,7 +14,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/klatch-chat/klatch/bench/corpus"
-	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 func init() { company.Play = playCompany }

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 const longestErasure = 20 * time.Minute

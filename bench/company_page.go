@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 // skippedReplays is counted among a phase's frames.

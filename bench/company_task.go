@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 // task is an action in progress: it follows the steps of company.Traffic.

@@ -50,7 +50,7 @@
 //
 // Simulated pages connect over TLS to a node with default settings, each from its own forwarded address.
 // Everybody is in one room of all and in 20 rooms of 100. The store has 1,000,000 messages and 100 groups, and
-// 2 % of the people block three others. TestTraffic in web keeps each action's requests in internal/company
+// 2 % of the people block three others. TestTraffic in web keeps each action's requests in internal/tools/company
 // equal to the real page's.
 //
 // Each second, 10,000 people make 240 room switches, 65 requests for older pages, 32 posts, 30 views of threads

@@ -17,8 +17,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/node"
 	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/internal/company"
-	"github.com/klatch-chat/klatch/internal/company/seed"
+	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/internal/tools/company/seed"
 )
 
 func companyCommand() *cli.Command {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/rewindmark"
+	"github.com/klatch-chat/klatch/internal/restore/rewindmark"
 )
 
 // startTimeout is how long Start waits for members before the node serves alone.

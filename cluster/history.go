@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/rewindmark"
+	"github.com/klatch-chat/klatch/internal/restore/rewindmark"
 )
 
 // This file keeps old members from undoing a restore to an earlier time. The restored node has a mark,

@@ -22,9 +22,9 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/search"
 	"github.com/klatch-chat/klatch/internal/features/seen"
-	"github.com/klatch-chat/klatch/internal/histogram"
-	"github.com/klatch-chat/klatch/internal/password"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
+	"github.com/klatch-chat/klatch/internal/lib/password"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // About returns a subject. The second ID may be zero.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // aboutMessage names the cache entry of a single message. A room's members ask for the same ones when they

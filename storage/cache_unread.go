@@ -3,7 +3,7 @@ package storage
 import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // aboutTail names the cache entry of a roomTail. Its tag is AboutContent.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // This file erases posts, edits and attachments, by the rule in erase_events.go.

@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // guard is a file system between Pebble and the disk. It keeps the process alive when the disk

@@ -37,7 +37,7 @@ const (
 	notInModel = "model: the generator never emits it (generate_test.go)"
 	notInViews = "views: it changes none (Tx.derive)"
 	notInCheck = "check: it accepts a store without the views of this kind"
-	notInRoom  = "room restore: it is ignored. Copy it (internal/roomcopy), or add it to notInRoomCopy"
+	notInRoom  = "room restore: it is ignored. Copy it (internal/restore/roomcopy), or add it to notInRoomCopy"
 )
 
 // TestEveryEventKind tries all 256 numbers, so it finds a new kind as soon as that has a payload. It

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/background"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 

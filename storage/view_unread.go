@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // unreadSteps is the number of messages that a count looks at. The user's own messages, deleted and

@@ -11,8 +11,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/web"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )

@@ -105,7 +105,7 @@ func tapLiveKit(t *testing.T) (address string, take func() []*http.Request) {
 	}
 }
 
-// TestLiveKitContract checks what klatch and internal/fakelivekit assume: the names in LiveKit's responses, and
+// TestLiveKitContract checks what klatch and internal/testenv/fakelivekit assume: the names in LiveKit's responses, and
 // that it understands those in klatch's tokens and requests. It would ignore a misspelt one.
 func TestLiveKitContract(t *testing.T) {
 	lab, _, ada, bob, room := liveCafe(t)

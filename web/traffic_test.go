@@ -12,8 +12,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/internal/company"
-	"github.com/klatch-chat/klatch/internal/company/seed"
+	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/internal/tools/company/seed"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 

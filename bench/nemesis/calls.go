@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
 // conference is a call on a fake LiveKit, which every node reaches during every fault. Its host stays from

@@ -25,7 +25,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/importer/mattermost"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/importer/slack"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
 // chatFlags are the flags of import that apply only to exports of other chats.

@@ -18,7 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
-	"github.com/klatch-chat/klatch/internal/rewindmark"
+	"github.com/klatch-chat/klatch/internal/restore/rewindmark"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
 )

@@ -24,7 +24,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
-	"github.com/klatch-chat/klatch/internal/roomcopy"
+	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/storage"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/groups"
-	"github.com/klatch-chat/klatch/internal/roomcopy"
+	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/jwks"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/weborigin"
+	"github.com/klatch-chat/klatch/internal/lib/weborigin"
 )
 
 // setting is a flag, an environment variable and a key of the configuration file.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/smtp"
+	"github.com/klatch-chat/klatch/internal/lib/smtp"
 )
 
 func setSMTP(c *Config, text string) error {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
 // BeforePost is the webhook that checks posts and edits.

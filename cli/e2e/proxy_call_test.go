@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
 // withFakeLiveKit returns some flags, and those that turn calls on.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 var (

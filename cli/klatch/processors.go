@@ -4,7 +4,7 @@ import (
 	"os"
 	"runtime"
 
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // addProcessor lets one thread more run Go code than there are processors. A thread that

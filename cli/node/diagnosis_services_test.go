@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )

@@ -14,12 +14,12 @@ import (
 	"github.com/klatch-chat/klatch/cli/oidc"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 var (

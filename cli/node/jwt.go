@@ -11,7 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/jwks"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/jsonid"
+	"github.com/klatch-chat/klatch/internal/lib/jsonid"
 )
 
 // jwtRules says which JWTs are accepted.

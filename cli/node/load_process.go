@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // These functions read what the process uses. Figures that the system does not offer are zero.

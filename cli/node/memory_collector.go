@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // These bound how much more often than by default the garbage collector runs.

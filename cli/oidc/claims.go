@@ -10,7 +10,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 // claims are the claims of an ID token or of the userinfo endpoint. Any of them may have any type.

@@ -3,7 +3,7 @@ package oidc
 import (
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 // check sets the results for the claims that groups follow, and reports whether all are known. absent is the

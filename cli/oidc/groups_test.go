@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 func TestClaimsOfGroups(t *testing.T) {

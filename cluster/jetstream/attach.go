@@ -13,7 +13,7 @@ import (
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/rewindmark"
+	"github.com/klatch-chat/klatch/internal/restore/rewindmark"
 )
 
 // attach finds the stream, and checks that it is the one that the node has read so far. It returns the

@@ -22,7 +22,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/retry"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 	"github.com/klatch-chat/klatch/storage"

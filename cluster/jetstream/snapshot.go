@@ -17,8 +17,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/parts"
-	"github.com/klatch-chat/klatch/internal/retry"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // A snapshot is these objects:

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/weborigin"
+	"github.com/klatch-chat/klatch/internal/lib/weborigin"
 )
 
 // CORS (Fetch standard, section 3.2) lets pages of Tuning.CORSOrigins call the API with a token in

@@ -17,7 +17,7 @@
 // The route table is the only list of calls. Most of its routes are operations that features
 // declare (see features.go). Both the mux and the OpenAPI document at
 // /api/v1/openapi.json are made from it, the document's schemas from the types that it names
-// (see package internal/schema). Routes for administrators check that role before
+// (see package internal/tools/schema). Routes for administrators check that role before
 // the route's function runs. A second handler serves the same routes to the operator, who
 // has no account (operator.go).
 //

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/schema"
+	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 
 // renamedSchemas maps the names that earlier releases published to the present ones.

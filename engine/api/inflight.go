@@ -7,7 +7,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // serveRead runs the function of a GET, and holds room for its response until that has been sent.

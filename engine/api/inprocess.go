@@ -19,7 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // This file runs the GET routes for the frame get. Each path is admitted, logged and counted as a request

@@ -17,7 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 

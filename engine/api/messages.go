@@ -7,7 +7,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
-	"github.com/klatch-chat/klatch/internal/surrogate"
+	"github.com/klatch-chat/klatch/internal/text/surrogate"
 )
 
 // newMessage is a message to post.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // fullBody is a message of the largest size.

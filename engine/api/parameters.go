@@ -4,7 +4,7 @@ package api
 type parameter struct {
 	name        string
 	in          string // path, query or header
-	schema      string // written like the struct tag: see package internal/schema
+	schema      string // written like the struct tag: see package internal/tools/schema
 	description string
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine/internal/origin"
-	"github.com/klatch-chat/klatch/internal/weborigin"
+	"github.com/klatch-chat/klatch/internal/lib/weborigin"
 )
 
 // Config.PublicURL decides the origin check, the names of cookies, their Secure attribute and the

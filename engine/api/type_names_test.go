@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/schema"
+	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 
 // TestTypeNames: generators of clients name a type after each schema and each parameter,

@@ -12,7 +12,7 @@ import (
 	"github.com/lxzan/gws"
 	"go.uber.org/goleak"
 
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

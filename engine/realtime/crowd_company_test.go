@@ -13,7 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 // company is a permission scene with a crowd in its room. Everybody is connected, and has reacted to the

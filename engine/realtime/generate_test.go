@@ -15,7 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/schema"
+	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 
 // schemaNames has the published names that are not those of the Go types.

@@ -14,10 +14,10 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/background"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/recent"
+	"github.com/klatch-chat/klatch/internal/lib/background"
+	"github.com/klatch-chat/klatch/internal/lib/recent"
 )
 
 // Config configures a Handler. Engine and Sockets are required; everything else has a

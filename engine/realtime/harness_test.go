@@ -21,8 +21,8 @@ import (
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
-	"github.com/klatch-chat/klatch/internal/pipenet"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 	"github.com/klatch-chat/klatch/storage"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // This file counts what a connection sends to its client alone: responses, ready and replayed events.

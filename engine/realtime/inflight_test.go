@@ -16,9 +16,9 @@ import (
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/pagesize"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 // fullRooms gives a user rooms of 8 KB each.

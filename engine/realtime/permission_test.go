@@ -9,8 +9,8 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/schema"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 
 // TestI9Permissions makes every declared call as every kind of caller in every kind of room: routes by

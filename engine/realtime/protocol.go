@@ -7,7 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
-	"github.com/klatch-chat/klatch/internal/surrogate"
+	"github.com/klatch-chat/klatch/internal/text/surrogate"
 )
 
 // The protocol, version 1.

@@ -13,7 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 // gated is a node with so many places for openings, lent for so long.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 // A stream of the Go client continues after its node has lost the text, under the default rate limit.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // The encoders of JSON and CBOR keep their buffers in pools, at the largest size that they ever had. So a

@@ -8,7 +8,7 @@ import (
 	"github.com/lxzan/gws"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // deflateFrom is the shortest payload that is worth compressing.

@@ -12,7 +12,7 @@ import (
 	"github.com/lxzan/gws"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // handlerGrace is how long Server.Close waits for handlers that are still running after all

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/eventline"
-	"github.com/klatch-chat/klatch/internal/jsondata"
+	"github.com/klatch-chat/klatch/internal/lib/jsondata"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // Apps attach data to rooms and messages. A post contains the first data of its message. Later data,

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/lib/paseto"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/paseto"
 )
 
 // ExternalUser is what the token of another backend says about its user.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/paseto"
-	"github.com/klatch-chat/klatch/internal/recent"
+	"github.com/klatch-chat/klatch/internal/lib/paseto"
+	"github.com/klatch-chat/klatch/internal/lib/recent"
 )
 
 // Tokens are JSON claims in PASETO. The footer names the origin that signed the token. Every node can

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/paseto"
+	"github.com/klatch-chat/klatch/internal/lib/paseto"
 )
 
 // A program that embeds the engine knows its users by its own means. Vouch turns such a user into

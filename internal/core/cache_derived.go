@@ -1,6 +1,6 @@
 package core
 
-import "github.com/klatch-chat/klatch/internal/recent"
+import "github.com/klatch-chat/klatch/internal/lib/recent"
 
 // Derived caches a value that a feature computes from the store, for each owner. Only the number of values
 // is bounded, so each must be small, or the only one of its kind. Declare it once, as a package variable.

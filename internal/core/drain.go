@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // The pace at which a node that leaves sends its sessions away: each of them

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/emoji"
+	"github.com/klatch-chat/klatch/internal/text/emoji"
 )
 
 // An import turns shortcodes into reactions with this table.
 func TestShortcodesAreReactions(t *testing.T) {
 	t.Parallel()
-	table, err := os.ReadFile("../markup/emoji.txt")
+	table, err := os.ReadFile("../text/markup/emoji.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

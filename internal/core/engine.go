@@ -13,9 +13,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/nameindex"
-	"github.com/klatch-chat/klatch/internal/password"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/password"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // Registration says who may create an account.

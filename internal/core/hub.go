@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/histogram"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 // Bounds of the hub's ring of recent events, from which a session that was away

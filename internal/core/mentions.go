@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/mentions"
+	"github.com/klatch-chat/klatch/internal/text/mentions"
 )
 
 // mentions returns the members that a body names with @name, and whether it

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // nonceWindow is how long a repeated nonce returns its first message (I7).

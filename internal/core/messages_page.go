@@ -3,7 +3,7 @@ package core
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // fit shortens a page of a range to pagesize.Max. It keeps the messages that are nearest to where the

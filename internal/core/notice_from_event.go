@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // PresenceLimit is the largest size of a room in which joins, leaves, presence, typing and

@@ -3,8 +3,8 @@ package core
 import (
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/jsondata"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/jsondata"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // What a member sends to a room, every member has to receive. So a large message or signal counts as

@@ -3,7 +3,7 @@ package core
 import (
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // RateError returns the error for a client that exceeds its rate.

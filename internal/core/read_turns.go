@@ -3,8 +3,8 @@ package core
 import (
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/background"
-	"github.com/klatch-chat/klatch/internal/turns"
+	"github.com/klatch-chat/klatch/internal/lib/background"
+	"github.com/klatch-chat/klatch/internal/lib/turns"
 )
 
 // ReadQueue bounds how many reads of clients compute at once, in all protocols, so that the committer and

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/turns"
+	"github.com/klatch-chat/klatch/internal/lib/turns"
 )
 
 // Resuming keeps I5: a session that connects with a cursor gets everything of its

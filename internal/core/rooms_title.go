@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/nameindex"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // Rooms have a title in any script for people, and a name for links and commands, which is their

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // Session is one authenticated real-time connection of a user. Its connection

@@ -3,7 +3,7 @@ package core
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // reserver is a Conn that bounds the memory of frames that its client has not read. Connect reserves

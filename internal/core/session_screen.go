@@ -3,7 +3,7 @@ package core
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // A program needs every event. A screen needs the present state of what it shows, so its client has two options:

@@ -4,8 +4,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/emoji"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
+	"github.com/klatch-chat/klatch/internal/text/emoji"
 )
 
 // Package community changes the server's settings and custom emoji. The core enforces them.

@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/histogram"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 // Stats holds the counters of an engine since Open, and its present sizes.

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/surrogate"
+	"github.com/klatch-chat/klatch/internal/text/surrogate"
 )
 
 // A streamed message is written in small parts, such as the tokens of a language model. The log gets

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/surrogate"
+	"github.com/klatch-chat/klatch/internal/text/surrogate"
 )
 
 // streamWait is how long an append waits for text that another node has taken.

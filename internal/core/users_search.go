@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/nameindex"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // MaxSearch is the most characters of a search for a name.

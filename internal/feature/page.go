@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // Limit and After are the parameters of a Paged operation.

@@ -14,7 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/roomcopy"
+	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/storage"
 )
 

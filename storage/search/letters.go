@@ -12,7 +12,7 @@ import (
 	"github.com/blevesearch/bleve/v2/analysis/lang/hi"
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/klatch-chat/klatch/internal/fold"
+	"github.com/klatch-chat/klatch/internal/text/fold"
 )
 
 // This file says what each character is, and how it is compared. The index depends on all of it: a

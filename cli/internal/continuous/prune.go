@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
 )
 
 // prune removes the expired generations, and then what no generation needs. It stops at a refused deletion:

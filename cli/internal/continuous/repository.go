@@ -15,7 +15,7 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/retry"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 

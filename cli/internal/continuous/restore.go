@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/parts"
-	"github.com/klatch-chat/klatch/internal/retry"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
 )
 
 func segmentsDir(generation string) string { return dataDir + generation + "/segments/" }

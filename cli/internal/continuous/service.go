@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 	"github.com/klatch-chat/klatch/storage"
 )
 

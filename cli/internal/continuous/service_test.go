@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )

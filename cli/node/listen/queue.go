@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // queue holds new connections until http.Server has time for them. It accepts

@@ -8,7 +8,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/lib/parts"
 )
 
 // ErrMalformed is matched by the errors of all parsers.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/turns"
+	"github.com/klatch-chat/klatch/internal/lib/turns"
 )
 
 const (

@@ -21,7 +21,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -11,7 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/formernames"
 	"github.com/klatch-chat/klatch/internal/features/scopes"
-	"github.com/klatch-chat/klatch/internal/jsonid"
+	"github.com/klatch-chat/klatch/internal/lib/jsonid"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 

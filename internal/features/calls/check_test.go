@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
 func candidateLine(protocol string, at netip.AddrPort) string {

@@ -14,11 +14,11 @@ import (
 
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/calls"
-	"github.com/klatch-chat/klatch/internal/pipenet"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 // world is a fake LiveKit, a node, and a room of ann with bob and cyd. Its tests run in a synctest bubble.

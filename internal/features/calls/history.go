@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // A call's line is a post of the user who started it. In a direct room it mentions those who are rung, so it

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 	"github.com/klatch-chat/klatch/storage"
 )
 

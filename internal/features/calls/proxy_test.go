@@ -8,9 +8,9 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/calls"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
 // browse sends a GET with a session's cookie. With an origin, it asks for a WebSocket.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
 func restriction(user, to string) string {

@@ -9,7 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
 	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/jsonout"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 const (

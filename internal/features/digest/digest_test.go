@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 func TestDigest(t *testing.T) {

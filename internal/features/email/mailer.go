@@ -11,7 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // Message is a mail in plain text.

@@ -22,7 +22,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/mentions"
+	"github.com/klatch-chat/klatch/internal/text/mentions"
 )
 
 const keptFor = 90 * 24 * time.Hour

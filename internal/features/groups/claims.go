@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 

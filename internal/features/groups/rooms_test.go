@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -17,7 +16,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/roomcopy"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
 // Downloader opens a file that an export links to. Its errors do not contain the URL, which may have a token.

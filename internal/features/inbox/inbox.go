@@ -9,7 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/seen"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // maxOthers bounds InboxEntry.Others.

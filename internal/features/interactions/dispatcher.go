@@ -9,8 +9,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
-	"github.com/klatch-chat/klatch/internal/recent"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/recent"
 )
 
 const (

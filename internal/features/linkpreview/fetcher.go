@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 const (

@@ -19,8 +19,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage/files/picture"
 )

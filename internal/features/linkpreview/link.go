@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/markup"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 const maxLink = 1000 // bytes

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // MessageList is a page of messages, room by room, and oldest first in each. It may be short or empty

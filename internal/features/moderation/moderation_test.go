@@ -18,7 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 

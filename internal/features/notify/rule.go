@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // activeAt is when a user last reported activity.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/timezone"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/timezone"
 )
 
 // The levels: which messages of a room notify.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
 func TestRegistration(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/nameindex"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // FindPeopleOf is FindPeople among the users whom the caller may see.

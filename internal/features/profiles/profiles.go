@@ -19,8 +19,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/lib/timezone"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/timezone"
 )
 
 const (

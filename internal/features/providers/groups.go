@@ -4,9 +4,9 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/groups"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 

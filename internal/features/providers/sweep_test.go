@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 const ringing, missed = "📞 Started a call.", "📞 Missed call."

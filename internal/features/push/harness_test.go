@@ -22,9 +22,9 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 	"github.com/klatch-chat/klatch/storage"
 )

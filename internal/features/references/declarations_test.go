@@ -109,7 +109,7 @@ func TestDeclarationsAreListed(t *testing.T) {
 }
 
 func TestSharedCodeNamesNoRecordOfAFeature(t *testing.T) {
-	for name, text := range sources(t, "internal/core", "internal/roomcopy", "storage", "cluster") {
+	for name, text := range sources(t, "internal/core", "internal/restore/roomcopy", "storage", "cluster") {
 		for _, d := range features.Records()[len(core.OwnRecords):] {
 			// Holds are part of erasure, which the store does.
 			if d.Name != core.RecordHold && strings.Contains(text, strconv.Quote(d.Name)) {

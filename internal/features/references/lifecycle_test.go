@@ -22,7 +22,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/features/takeout"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/roomcopy"
+	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
 

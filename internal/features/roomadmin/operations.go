@@ -9,7 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/jsonid"
+	"github.com/klatch-chat/klatch/internal/lib/jsonid"
 )
 
 // Feature declares the operations on any room.

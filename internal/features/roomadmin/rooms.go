@@ -8,7 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/nameindex"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // AdminRoom is a room as administrators see it.

@@ -11,7 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
-	"github.com/klatch-chat/klatch/internal/roomcopy"
+	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 

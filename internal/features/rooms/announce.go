@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // AnnounceParams are the parameters that Announcing reads.

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 func TestAddedLine(t *testing.T) {

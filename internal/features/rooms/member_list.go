@@ -10,7 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/jsonout"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // MemberList is a page of members.

@@ -15,8 +15,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
-	"github.com/klatch-chat/klatch/internal/nameindex"
-	"github.com/klatch-chat/klatch/internal/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // A sorted list has the present members by name, and then the others. Presence changes too often to be

@@ -22,7 +22,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/schema"
+	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 
 func TestContributingShowsTheExample(t *testing.T) {

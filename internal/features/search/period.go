@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/fold"
+	"github.com/klatch-chat/klatch/internal/text/fold"
 )
 
 // zone returns where the days of a search begin.

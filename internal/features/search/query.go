@@ -11,8 +11,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/fold"
-	"github.com/klatch-chat/klatch/internal/nameindex"
+	"github.com/klatch-chat/klatch/internal/text/fold"
+	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // SearchRequest is a search as people write it.

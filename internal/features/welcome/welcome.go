@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
+	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 const newFor = 7 * 24 * time.Hour // how long after its creation an account can arrive

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/calls"
-	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
 // Start starts meeting links, and calls on a fake LiveKit in memory. The node does not poll, so it writes

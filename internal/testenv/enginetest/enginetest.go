@@ -24,7 +24,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/password"
+	"github.com/klatch-chat/klatch/internal/lib/password"
 	"github.com/klatch-chat/klatch/storage"
 )
 

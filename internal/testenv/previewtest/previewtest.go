@@ -12,7 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 

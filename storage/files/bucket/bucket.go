@@ -22,7 +22,7 @@
 // # Failures
 //
 // No operation has a deadline of its own. A request times out only when no byte moves, and is repeated
-// after a temporary failure: for two seconds, or for five minutes in a context of internal/retry.Long once
+// after a temporary failure: for two seconds, or for five minutes in a context of internal/lib/retry.Long once
 // the server has responded at all. Progress starts that time again. A download continues at its offset in
 // the same version of the object, a listing after its last page, and a large upload with the part that failed.
 // The library's own retries are off: they end at the response's header, and hide errors from the caller.

@@ -17,8 +17,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/pipenet"
-	"github.com/klatch-chat/klatch/internal/retry"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
+	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 	"github.com/klatch-chat/klatch/storage/files"
 )

@@ -160,8 +160,8 @@ test.each([
   ["[](https://example.org)", `[](${org})`],
 ])("links are http, https and mailto only: %s", (body, want) => expect(show(body)).toBe(want));
 
-/** The server reads the same table: internal/mentions/mentions_test.go. */
-test.each(JSON.parse(readFileSync("../internal/mentions/testdata/mentions.json", "utf8")) as { body: string; names: string[] }[])("mentions of $body", ({ body, names }) => {
+/** The server reads the same table: internal/text/mentions/mentions_test.go. */
+test.each(JSON.parse(readFileSync("../internal/text/mentions/testdata/mentions.json", "utf8")) as { body: string; names: string[] }[])("mentions of $body", ({ body, names }) => {
   const found: string[] = [];
   JSON.stringify(parseBlocks(body), (_, value: Inline | undefined) => {
     if (value?.kind === "mention") found.push(value.name);

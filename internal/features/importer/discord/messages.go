@@ -13,7 +13,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 type message struct {

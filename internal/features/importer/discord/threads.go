@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 // A thread has the id of the message that it began with. That message is missing if it was deleted, is older than

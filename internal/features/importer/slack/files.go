@@ -10,7 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 var dayName = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 type channel struct {

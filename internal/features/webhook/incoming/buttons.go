@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/features/interactions"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 const buttonBytes = 3 << 10 // of the 4 KiB that a message's data may have

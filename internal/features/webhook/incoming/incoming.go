@@ -14,7 +14,7 @@
 //
 // A webhook is a record of the server (this file). engine/api serves /hooks/TOKEN, applies the rate
 // limits, and catches up with the other nodes, so that creation and revocation hold everywhere at
-// once. post.go checks the bot, payload.go reads the request, and internal/markup writes Markdown.
+// once. post.go checks the bot, payload.go reads the request, and internal/text/markup writes Markdown.
 //
 // # Rejected alternatives
 //

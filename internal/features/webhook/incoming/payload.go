@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 // maxPayload is the most bytes of a request. It is far more than a message holds, because a long

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/internal/features/interactions"
-	"github.com/klatch-chat/klatch/internal/markup"
+	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
 const rawControls = "{\"text\":\"a\n\tb \x1b[31mred\x1b[0m\x00 \\\"c\\\\\"\n}"

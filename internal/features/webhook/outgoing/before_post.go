@@ -13,8 +13,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // Hook is the type of core.Config.BeforePost.

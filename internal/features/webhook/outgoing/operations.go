@@ -10,8 +10,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
-	"github.com/klatch-chat/klatch/internal/outbound"
 )
 
 const (

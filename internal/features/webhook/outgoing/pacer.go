@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/background"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // A request costs more CPU than a post, so a webhook that kept up with a busy node would halve its speed.

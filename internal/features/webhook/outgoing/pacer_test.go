@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/background"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 func TestPacer(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
 func newSecret() []byte {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/notify"
-	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // retryDelay is the pause after a failure to read the webhooks, or to start one.

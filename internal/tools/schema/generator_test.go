@@ -124,7 +124,7 @@ func TestStaleSection(t *testing.T) {
 	}
 	for content, want := range map[string]int{"new\n": 1, "old\n": 0} {
 		r := &recorder{TB: t}
-		if CheckSection(r, "internal/schema/testdata/section.txt", content); r.failures != want {
+		if CheckSection(r, "internal/tools/schema/testdata/section.txt", content); r.failures != want {
 			t.Errorf("with %q: %d failures, want %d", content, r.failures, want)
 		}
 	}

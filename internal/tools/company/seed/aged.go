@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/company"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 // A young and an old company use the same rooms, with the same members and the same kinds of messages, so

@@ -4,7 +4,7 @@
 // pauses the process again and again for 50 to 300 ms, while the clock continues.
 // A test that fails under it depends on a short real timeout.
 //
-//	go build -o bin/starve ./internal/starve
+//	go build -o bin/starve ./internal/tools/starve
 //	go test -exec "$PWD/bin/starve" ./engine/client
 //
 // Processes that the test starts are not paused. There is no seed, because the same pauses

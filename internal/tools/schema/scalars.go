@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/jsonid"
+	"github.com/klatch-chat/klatch/internal/lib/jsonid"
 )
 
 // customTypes has a tag for each type whose JSON does not follow from its kind, or that has

@@ -23,7 +23,7 @@ func must[T any](value T, err error) func(*testing.T) T {
 }
 
 func TestAPIIsListed(t *testing.T) {
-	t.Chdir("../..")
+	t.Chdir("../../..")
 	// go test does not see what go list reads. Listing the directories makes a changed file discard the cached result.
 	for _, p := range must(packages.Load(&packages.Config{Mode: packages.NeedFiles}, "./..."))(t) {
 		must(os.ReadDir(p.Dir))(t)

@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/fold"
+	"github.com/klatch-chat/klatch/internal/text/fold"
 )
 
 // Searchable returns the words of names as they are compared, each after a space.

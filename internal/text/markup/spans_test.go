@@ -94,7 +94,7 @@ console.log(JSON.stringify(JSON.parse(readFileSync(0, "utf8")).map((t) => walk({
 
 func onThePage(t *testing.T, texts []string) (list []shown) {
 	node, dir := testenv.Tool(t, "node"), t.TempDir()
-	bundle := exec.Command(testenv.Tool(t, "../../web/node_modules/.bin/rolldown"), "../../web/src/markdown/blocks.ts",
+	bundle := exec.Command(testenv.Tool(t, "../../../web/node_modules/.bin/rolldown"), "../../../web/src/markdown/blocks.ts",
 		"--transform.define", "import.meta.env.WIDGET:false", "--file", filepath.Join(dir, "blocks.mjs"))
 	if out, err := bundle.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

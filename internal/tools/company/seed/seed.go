@@ -19,13 +19,13 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/klatch-chat/klatch/bench/corpus"
-	"github.com/klatch-chat/klatch/internal/company"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/people"
-	"github.com/klatch-chat/klatch/internal/password"
+	"github.com/klatch-chat/klatch/internal/lib/password"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 	"github.com/klatch-chat/klatch/storage"
 )
 

@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/company"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/polls"
+	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 const (

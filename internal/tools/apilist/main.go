@@ -20,7 +20,7 @@ import (
 
 const (
 	module     = "github.com/klatch-chat/klatch"
-	listFile   = "internal/apilist/api.txt"
+	listFile   = "internal/tools/apilist/api.txt"
 	facadeFile = "engine/facade.go"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 )
 
-//go:generate go run emoji_generate.go ../../web/node_modules/emojibase-data
+//go:generate go run emoji_generate.go ../../../web/node_modules/emojibase-data
 
 // emojiTable has a line for each emoji, with three columns: the emoji, its names, and its skin
 // tones by Slack's numbers, such as 3=👍🏼.

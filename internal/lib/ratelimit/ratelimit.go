@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/klatch-chat/klatch/internal/recent"
+	"github.com/klatch-chat/klatch/internal/lib/recent"
 )
 
 // Rate configures a token bucket: its refill a second and its size. A PerSecond of zero

@@ -148,7 +148,7 @@ func (g *Generator) constrain(s *Schema, keywords []string, where string) {
 func (g *Generator) scalar(name, where string) *Schema {
 	s, ok := scalars[name]
 	if !ok {
-		g.fail("%s: unknown scalar %s: add it to internal/schema/scalars.go", where, name)
+		g.fail("%s: unknown scalar %s: add it to internal/tools/schema/scalars.go", where, name)
 	}
 	published, ok := g.ScalarNames[name]
 	if !ok {

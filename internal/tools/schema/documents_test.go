@@ -82,7 +82,7 @@ func TestReleasedNames(t *testing.T) {
 	rest, frames := readDocuments(t)
 	current := rest.names("openapi")
 	maps.Copy(current, frames.names("asyncapi"))
-	for line := range strings.Lines(readFile(t, "internal/schema/testdata/released.txt")) {
+	for line := range strings.Lines(readFile(t, "internal/tools/schema/testdata/released.txt")) {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}

@@ -60,7 +60,7 @@ type generator struct {
 
 // facade returns the source of aliases and forwarders for the names of package engine in an API list.
 func facade(dir string, listed []string) ([]byte, error) {
-	all, err := load(dir, packages.NeedSyntax, "./internal/core", "./internal/feature", "./internal/histogram", "./internal/ratelimit", "./internal/password", "./internal/features/...")
+	all, err := load(dir, packages.NeedSyntax, "./internal/core", "./internal/feature", "./internal/lib/histogram", "./internal/lib/ratelimit", "./internal/lib/password", "./internal/features/...")
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func (g *generator) find(name string) (declaration, error) {
 		found = g.known[name]
 	}
 	if len(found) != 1 {
-		return declaration{}, fmt.Errorf("engine.%s has %d declarations: name the right one in sources, in internal/apilist/facade.go", name, len(found))
+		return declaration{}, fmt.Errorf("engine.%s has %d declarations: name the right one in sources, in internal/tools/apilist/facade.go", name, len(found))
 	}
 	return found[0], nil
 }
