@@ -81,13 +81,13 @@ check-webhooks:
 
 # How long the lists of the administration area take in a browser, with 100,000 accounts.
 check-lists:
-	@$(TEST) ./web -run TestAdminLists -admin.accounts 100000 -v
+	@$(TEST) ./web/e2e -run TestAdminLists -admin.accounts 100000 -v
 
 # The web client's starts, scrolling and memory.
 check-page:
-	@$(TEST) ./web -run 'TestStarts$$' -starts 5 -v
-	$(TEST) ./web -run 'TestScroll$$' -scroll.messages 1000000 -v
-	$(TEST) ./web -run TestHeap -heap.time 30m -v
+	@$(TEST) ./web/e2e -run 'TestStarts$$' -starts 5 -v
+	$(TEST) ./web/e2e -run 'TestScroll$$' -scroll.messages 1000000 -v
+	$(TEST) ./web/e2e -run TestHeap -heap.time 30m -v
 
 # The remaining targets only print figures, so they are in no list.
 

@@ -52,7 +52,7 @@ check-upgrade: tools have-releases
 	@failed=0
 	for release in $(RELEASES); do
 		echo "from and to $$release"
-		TEST_RELEASES=$$release $(TEST) -parallel 4 ./cli/e2e ./internal/compat ./web \
+		TEST_RELEASES=$$release $(TEST) -parallel 4 ./cli/e2e ./internal/compat ./web/e2e \
 			-run 'Upgrade|Downgrade|^Test(Calls$$|Programs|Released)' $(TESTFLAGS) || failed=1
 	done
 	exit $$failed
@@ -151,7 +151,7 @@ check-calls: build web/node_modules
 		echo 'compiling LiveKit into $(LIVEKIT): about five minutes, once' >&2
 		GOBIN="$(LIVEKIT)" $(GO) install github.com/livekit/livekit-server/cmd/server@$(LIVEKIT_VERSION)
 	fi
-	$(call limited,200) ./web -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$(LIVEKIT)/server" -v
+	$(call limited,200) ./web/e2e -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$(LIVEKIT)/server" -v
 
 # The recipe of docs/ldap.md. This commit is dex v2.45.1, whose tags are no versions of its module.
 DEX_VERSION := v0.0.0-20260303133905-11d2eeb52b42

@@ -1,0 +1,58 @@
+package e2e_test
+
+import (
+	"testing"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+func TestAdministratorRecoversAnAccount(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	ada := n.setUp(t).open("ada", "/")
+	n.register(t, "bob", "Bob Kahn")
+	admin := n.login(t, "ada", password)
+	admin.call("PUT", "/admin/users/bob/email", map[string]any{"email": "bob@example.org"}, nil)
+	admin.call("PUT", "/admin/users/bob/provider", map[string]any{"issuer": "https://id.example", "subject": "thief"}, nil)
+	bob := n.login(t, "bob", password).open("bob", "/")
+	ada.Click("Administration")
+	ada.section("People")
+	ada.manage("Bob Kahn", "Recover account")
+	ada.reads("ways-in", "thief")
+	ada.ClickOn(`document.querySelector("dialog [name=email]")`)
+	ada.inspect("recover-account")
+	ada.Click("Remove access")
+	ada.isTold("Password reset link")
+	bob.Until("be signed out", atSignIn)
+	ada.untilGet("/admin/users/bob/access", `s.items.map((w) => w.name).join() === "bob@example.org"`)
+	bob.Eval(`location.href = "` + browsertest.Value[string](ada.Window, `document.querySelector("dialog input").value`) + `"`)
+	bob.reads("linked-account", "Bob Kahn")
+}
+
+func TestGuestOpensAnotherInvitation(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	n.setUp(t)
+	admin := n.login(t, "ada", password)
+	link := func(name string) string {
+		var made struct{ ID, Code string }
+		admin.call("POST", "/rooms", map[string]any{"name": name, "private": true}, &made)
+		say(admin, made.ID, "this is "+name)
+		admin.call("POST", "/admin/invites", map[string]any{"guest_rooms": []string{name}}, &made)
+		return n.url() + "/#invite=" + made.Code
+	}
+	gus := openWindow(t, "gus", link("one"))
+	gus.Register("gus", "Gus", password)
+	gus.Eval(`location.href = "` + link("two") + `"`)
+	gus.reads("intro", "@gus")
+	gus.inspect("another-invitation")
+	gus.Click("Join")
+	gus.Sees("this is two")
+
+	phone := openWindow(t, "phone", link("three"))
+	phone.Click("Sign in")
+	phone.Until("see the sign-in form", `document.querySelector("[autocomplete=current-password]")`)
+	phone.givePassword("gus")
+	phone.Click("Join")
+	phone.Sees("this is three")
+}

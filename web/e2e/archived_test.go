@@ -1,0 +1,62 @@
+package e2e_test
+
+import (
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+// TestArchivedRoom has a room archived while it is open, and opened again: the
+// page follows at once.
+func TestArchivedRoom(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	n.start(t)
+	ada := n.setUp(t).open("ada", "/")
+	api := n.login(t, "ada", password)
+	var room struct{ ID string }
+	api.call("POST", "/rooms", map[string]string{"name": "attic"}, &room)
+	ada.goTo(room.ID)
+	ada.Until("be able to write", `document.querySelector("textarea") !== null`)
+	api.call("PATCH", "/admin/rooms/"+room.ID, map[string]bool{"archived": true}, nil)
+	ada.Until("be told that it is archived", `document.querySelector(".archived")?.textContent.includes("archived") && !document.querySelector("textarea")`)
+	api.call("PATCH", "/admin/rooms/"+room.ID, map[string]bool{"archived": false}, nil)
+	ada.Until("write again", `document.querySelector("textarea") !== null && !document.querySelector(".archived")`)
+}
+
+func TestArchivedRoomsLoadWhenNeeded(t *testing.T) {
+	t.Parallel()
+	ada := startNode(t).setUp(t)
+	rooms := roomsOf(ada, "attic", 3)
+	say(ada, rooms[0], "dust")
+	for _, id := range rooms {
+		ada.call("PATCH", "/admin/rooms/"+id, map[string]bool{"archived": true}, nil)
+	}
+	w := ada.openTapped(ada.base+"/#/room/"+rooms[0], "")
+	lists := func(names string) {
+		t.Helper()
+		w.Until("list "+names, `document.querySelector("[data-testid=sidebar]").textContent.match(/attic-\d/g).join(" ") === %q`, names)
+	}
+	w.Sees("dust")
+	lists("attic-0")
+	w.Until("lack the others", `!/attic-[12]/.test(JSON.stringify(tap.frames))`)
+	w.Eval(`tap.leave(); tap.come()`)
+	w.Until("resume the open one", `tap.ready().rooms.filter((r) => r.archived).length === 1`)
+	w.Sees("dust")
+
+	ada.call("PATCH", "/admin/rooms/"+rooms[1], map[string]bool{"archived": false}, nil)
+	lists("attic-0 attic-1")
+	w.Click("Show archived rooms")
+	lists("attic-0 attic-1 attic-2")
+	w.Click("Hide archived rooms")
+	lists("attic-0 attic-1")
+
+	w.Eval(`tap.leave(); tap.come()`)
+	w.Until("reconnect", `tap.ready()`)
+	w.Run(browsertest.Ctrl('k'))
+	w.Until("offer the switcher", `document.activeElement.dataset.testid === "switcher"`)
+	w.Run(chromedp.KeyEvent("att"))
+	w.Until("find it", `document.querySelector("dialog[open]").textContent.includes("attic-2")`)
+}

@@ -1,0 +1,147 @@
+package e2e_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+// startBot runs a bot with the command /order, and returns the id of its message with buttons. The first
+// attempt of each interaction with the word "flaky" fails, so only a repeat with the same id succeeds.
+func startBot(t *testing.T, url, token, room string) (bot *client.Client, message string) {
+	var tried sync.Map
+	bot, err := client.Dial(t.Context(), client.Config{URL: url, Token: token, OnInteraction: func(c *client.Client, i client.Interaction) (string, error) {
+		if _, again := tried.LoadOrStore(i.ID, true); !again && i.Button+i.Text == "flaky" {
+			return "", errors.New("the database is down")
+		}
+		if i.Button == "human" {
+			_, err := c.SetData(t.Context(), i.Message, nil)
+			return "An agent will join you, " + i.User.DisplayName, err
+		}
+		return fmt.Sprintf("Order **%s** has shipped", i.Button+i.Text), nil
+	}})
+	check(t, err)
+	t.Cleanup(func() { _ = bot.Close() })
+	commands := []map[string]string{{"name": "order", "hint": "NUMBER", "description": "Track an order"}}
+	rest := client.REST{URL: url, Token: token, HTTP: &newCaller(t, url).http}
+	check(t, rest.Do(t.Context(), "PUT", "/me/commands", map[string]any{"commands": commands}, nil))
+	buttons := []map[string]string{
+		{"label": "Talk to a person", "value": "human", "style": "primary"}, {"label": "Track <b>it</b>", "value": "flaky"},
+		{"label": "Cancel the order", "value": "cancel", "style": "danger"}, {"label": "FAQ", "url": "https://example.org/faq"},
+	}
+	posted, err := bot.Post(t.Context(), client.Post{Room: room, Body: "Did that help?", Data: map[string]any{"klatch": map[string]any{"buttons": buttons}}})
+	check(t, err)
+	return bot, posted.ID
+}
+
+func TestButtonsAndCommands(t *testing.T) {
+	t.Parallel()
+	ada, n, admin, _, room := cafe(t)
+	addBot := func(name string) (*client.Client, string) {
+		var issued struct{ Token string }
+		admin.call("POST", "/admin/users", map[string]any{"username": name, "bot": true}, nil)
+		admin.call("PUT", "/admin/rooms/"+room+"/members/"+name, map[string]string{"role": "member"}, nil)
+		admin.call("POST", "/admin/users/"+name+"/tokens", struct{}{}, &issued)
+		bot, id := startBot(t, n.url(), issued.Token, room)
+		ada.Until("see buttons", `%s?.querySelector("[data-testid=bot-button]")`, rowOf(id))
+		return bot, rowOf(id)
+	}
+	const (
+		form  = `document.querySelector(".composer")`
+		draft = `document.querySelector("[data-testid=composer]").value`
+	)
+	shows := func(in, kind, text string) {
+		t.Helper()
+		ada.Until("see "+text, `%s.querySelector("[data-testid=bot-%s]")?.textContent.includes(%q)`, in, kind, text)
+	}
+	_, row := addBot("shop")
+	ada.Click("Track <b>it</b>")
+	shows(row, "error", "couldn’t do that")
+	ada.Click("Try again")
+	shows(row, "answer", "Order flaky has shipped")
+
+	ada.Type("/or")
+	ada.Until("be offered the command", `document.querySelector("[role=option]")?.textContent.includes("Track an order")`)
+	ada.Run(browsertest.Enter)
+	ada.Until("complete it", draft+` === "/order "`)
+	ada.Type("flaky")
+	ada.Run(browsertest.Enter)
+	shows(form, "error", "couldn’t do that")
+	ada.Until("have the command again", draft+` === "/order flaky"`)
+	ada.accessible("buttons")
+	if *shotsDir != "" {
+		ada.shoot("buttons")
+	}
+	ada.Click("Try again")
+	shows(form, "answer", "Order flaky has shipped")
+	for _, text := range []string{"/unknown thing", "/etc/hosts"} {
+		ada.Until("have no draft", draft+` === ""`)
+		ada.Say(text)
+		ada.Sees(text)
+	}
+
+	ada.Focus(row + `.querySelector("[data-value=human]")`)
+	ada.Click("Talk to a person")
+	shows(row, "answer", "An agent will join you, Ada")
+	ada.Until("lose the buttons, and keep the focus", `!%[1]s.querySelector(".bot-buttons") && document.activeElement === %[1]s`, row)
+
+	silent, _ := addBot("depot")
+	check(t, silent.Close())
+	ada.Type("/order")
+	ada.Until("be offered both bots", options+`.length === 2`)
+	ada.Type("@depot 7")
+	ada.Until("be offered nothing", options+`.length === 0`)
+	ada.Run(browsertest.Enter)
+	shows(form, "error", "didn’t answer")
+	if posted := strings.Join(bodiesOf(admin.history(room)), "\n"); strings.Contains(posted, "rder") {
+		t.Errorf("a command or an answer was posted:\n%s", posted)
+	}
+
+	var hook struct{ Token string }
+	admin.call("POST", "/admin/incoming-webhooks", map[string]string{"room": room, "bot": "alerts"}, &hook)
+	response, err := admin.http.Post(admin.base+"/hooks/"+hook.Token, "application/json",
+		strings.NewReader(`{"attachments":[{"text":"Disk full","actions":[{"type":"button","text":"Runbook","url":"https://example.org/run"}]}]}`))
+	check(t, err)
+	if response.Body.Close(); response.StatusCode != http.StatusOK {
+		t.Fatalf("the webhook returned %s", response.Status)
+	}
+	ada.Until("see the link once, as a button", `[...document.querySelectorAll("a[href$='/run']")].map((a) => a.dataset.testid).join() === "bot-link"`)
+}
+
+func TestWidgetButtons(t *testing.T) {
+	t.Parallel()
+	h := startWidgetHost(t, bikeChat)
+	admin := func(args ...string) string {
+		return strings.TrimSpace(string(runIn(t, ".", testenv.Klatch(t), append([]string{"admin", "--data", h.node.data}, args...)...)))
+	}
+	admin("user", "add", "--bot", "shop")
+	admin("room", "role", "key:bike", "shop", "member")
+	startBot(t, h.klatch, admin("token", "add", "--quiet", "shop"), "key:bike")
+	a := widget{openWindow(t, "bea", h.url), "a"}
+	a.shows("Cancel the order")
+	a.Eval(`a.style.cssText = "width: 340px; height: 320px"`)
+	a.Settle()
+	a.Eval(a.find(".bot-buttons") + `.dispatchEvent(new PointerEvent("pointerdown", { bubbles: true }))`)
+	a.press("Cancel the order")
+	a.shows("Order cancel has shipped")
+	a.Until("scroll to the answer", `%s.getBoundingClientRect().bottom <= %s.getBoundingClientRect().top`, a.find(".bot-answer"), a.find(".composer"))
+	a.Eval(`a.style.height = "750px"`)
+	a.Settle()
+	a.draft("/order 7")
+	a.press("Send")
+	a.shows("Order 7 has shipped")
+	a.inspect("buttons")
+	a.draft("/")
+	a.shows("Track an order")
+
+	h.user.Store("sam")
+	a.Eval(`a.refresh()`)
+	a.Until("show the next user no answer", `%s && !%s`, a.find(".bot-buttons"), a.find(".bot-answer"))
+}

@@ -1,0 +1,86 @@
+package e2e_test
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
+)
+
+// TestPackedClient packs @klatch/client, and runs client/e2e on the archive outside the checkout.
+// That app has only the dependencies that the package declares.
+func TestPackedClient(t *testing.T) {
+	testenv.Tool(t, "npm")
+	modules, err := filepath.Abs("../node_modules")
+	check(t, err)
+	tsc := filepath.Join(modules, ".bin", "tsc")
+	testenv.Tool(t, tsc) // npm ci installs it
+	t.Parallel()
+
+	// npm pack builds in place, so it gets a copy.
+	source, app := t.TempDir(), t.TempDir()
+	check(t, os.CopyFS(filepath.Join(source, "client", "src"), os.DirFS("../client/src")))
+	for _, name := range []string{"tsconfig.json", "client/tsconfig.json", "client/package.json"} {
+		content, err := os.ReadFile("../" + name)
+		check(t, err)
+		check(t, os.WriteFile(filepath.Join(source, name), content, 0o600))
+	}
+	check(t, os.Symlink(modules, filepath.Join(source, "node_modules")))
+	runIn(t, filepath.Join(source, "client"), "npm", "pack", "--pack-destination", app)
+
+	installed := filepath.Join(app, "node_modules", "@klatch", "client")
+	check(t, os.MkdirAll(installed, 0o700))
+	archives, _ := filepath.Glob(filepath.Join(app, "*.tgz")) // the pattern is valid
+	runIn(t, installed, "tar", append([]string{"--strip-components=1", "-xzf"}, archives...)...)
+	content, err := os.ReadFile(filepath.Join(installed, "package.json"))
+	check(t, err)
+	var manifest struct{ Dependencies map[string]string }
+	check(t, json.Unmarshal(content, &manifest))
+	manifest.Dependencies["@types/node"] = "" // the app's own
+	for name := range manifest.Dependencies {
+		link := filepath.Join(app, "node_modules", name)
+		check(t, os.MkdirAll(filepath.Dir(link), 0o700))
+		check(t, os.Symlink(filepath.Join(modules, name), link))
+	}
+
+	check(t, os.CopyFS(app, os.DirFS("../client/e2e")))
+	check(t, os.WriteFile(filepath.Join(app, "package.json"), []byte(`{"type":"module"}`), 0o600))
+	runIn(t, app, tsc, "--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "packed.ts", "activity.ts", "real-life.ts", "buttons.ts")
+	manual, err := os.ReadFile("../../docs/buttons.md")
+	check(t, err)
+	bot := regexp.MustCompile("(?s)```js\n(.*?)```").FindSubmatch(manual)[1]
+	check(t, os.WriteFile(filepath.Join(app, "manual-bot.js"), bot, 0o600))
+	for _, name := range []string{"packed", "activity", "real-life", "buttons"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			runIn(t, app, "env", "KLATCH_BINARY="+testenv.Klatch(t), "node", name+".js")
+		})
+	}
+}
+
+// runIn runs a program, and fails the test with its output if it fails or does not exit.
+func runIn(t *testing.T, dir, program string, args ...string) []byte {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir, cmd.WaitDelay = dir, time.Second
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, out)
+	}
+	return out
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

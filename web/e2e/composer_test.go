@@ -1,0 +1,188 @@
+package e2e_test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"path"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+const lastBody = `document.querySelector("[data-testid=message]:last-child[data-state=sent] [data-testid=body]")`
+
+// has waits for a text in the composer.
+func (w *window) has(text string) {
+	w.T.Helper()
+	w.Until("have "+text, composed+` === %q`, text)
+}
+
+func (w *window) selects(from, to int) {
+	w.T.Helper()
+	w.Eval(fmt.Sprintf(`((e) => (e.focus(), e.setSelectionRange(%d, %d)))(document.querySelector("[data-testid=composer]"))`, from, to))
+}
+
+// TestNames mentions people and rooms, at both sizes.
+func TestNames(t *testing.T) {
+	t.Parallel()
+	ada, n, a, bob, room := cafe(t)
+	n.register(t, "bstone", "Bob Stone").call("POST", "/rooms/"+room+"/join", nil, nil)
+	var tea struct{ ID string }
+	bob.call("POST", "/rooms", map[string]any{"name": "tea"}, &tea)
+	bob.call("POST", "/rooms", map[string]any{"name": "team", "private": true}, nil)
+	stored := func(want string) {
+		t.Helper()
+		if all := a.history(room); all[len(all)-1].Body != want {
+			t.Errorf("the server has %q, not %q", all[len(all)-1].Body, want)
+		}
+	}
+	marked := `[...` + lastBody + `.querySelectorAll(".mention, a")].map((e) => e.textContent).join() === %q`
+	for _, width := range []int64{1280, 375} {
+		ada.Size(width, 800, "light")
+		ada.Type("@Bob St")
+		ada.Until("be offered one Bob", options+`.map((e) => e.textContent).join().endsWith("Bob Stone@bstone") && `+options+`.length === 1`)
+		ada.Run(tab)
+		ada.Type("see #te")
+		ada.Until("be offered the public room", options+`.map((e) => e.textContent).join() === "tea"`)
+		ada.variants(fmt.Sprint("rooms-", width))
+		ada.Run(browsertest.Enter)
+		ada.has("@bstone see #tea ")
+		ada.Say("not #team or #1, @Bob Kahn @channel")
+		ada.Sees("@Bob Stone see #tea not #team or #1, @Bob Kahn @channel")
+		ada.Until("see the names", marked, "@Bob Stone,#tea,@Bob Kahn,@channel")
+		stored("@bstone see #tea not #team or #1, @bob @channel")
+
+		ada.Run(up)
+		ada.has("@bstone see #tea not #team or #1, @bob @channel")
+		ada.selects(0, 7)
+		ada.Say("@Ada Lovelace:")
+		ada.Until("see the edit", marked, "@Ada Lovelace,#tea,@Bob Kahn,@channel")
+		stored("@ada: see #tea not #team or #1, @bob @channel")
+		ada.has("")
+	}
+	ada.Click("#tea")
+	ada.Until("be in the linked room", `location.hash === "#/room/%s" && document.querySelector("[data-testid=room-title]").textContent.includes("tea")`, tea.ID)
+}
+
+// TestPasteAndEmphasis uses the browser's own clipboard and undo.
+func TestPasteAndEmphasis(t *testing.T) {
+	t.Parallel()
+	ada, _, _, bob, room := cafe(t)
+	const linked = "read [the Q&A](https://example.org/?a=1&b=2) in #coffee"
+	say(bob, room, linked)
+	ada.Until("see both links", lastBody+`.querySelectorAll("a").length === 2`)
+	ada.Eval(`document.activeElement.blur(); getSelection().selectAllChildren(` + lastBody + `.firstChild)`)
+	ada.Run(browsertest.Copy)
+	ada.Type("@")
+	ada.Until("have the composer's code", options+`.length > 0`)
+	ada.selects(0, 1)
+	ada.Type("so ")
+	ada.Run(browsertest.Paste)
+	ada.has("so " + linked)
+	ada.Run(browsertest.Undo)
+	ada.has("so ")
+	ada.Run(browsertest.PastePlain)
+	ada.has("so read the Q&A in #coffee")
+
+	ada.selects(0, 100)
+	ada.Type("https://example.org/")
+	ada.selects(0, 100)
+	ada.Run(browsertest.Copy)
+	ada.Type("our site")
+	ada.selects(4, 8)
+	ada.Run(browsertest.Paste)
+	ada.has("our [site](https://example.org/)")
+	ada.Run(browsertest.Undo)
+	ada.has("our site")
+
+	ada.selects(0, 3)
+	ada.Run(browsertest.Ctrl('b'), browsertest.Ctrl('i'))
+	ada.has("***our*** site")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.has("*our* site")
+	ada.Run(browsertest.Undo)
+	ada.has("***our*** site")
+	ada.selects(100, 100)
+	ada.Type(" is ")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.has("***our*** site is ****")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.has("***our*** site is ")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.Type("up")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.Say(" now")
+	ada.Until("see the emphasis", lastBody+`.innerHTML.includes("<strong><em>our</em></strong> site is <strong>up</strong> now")`)
+
+	ada.settingsPage("Help")
+	ada.Until("find the shortcuts", `((e) => (e.scrollIntoView({ block: "center" }), e.textContent.includes("BoldCtrl+B")))(document.querySelector(".shortcuts"))`)
+	ada.variants("shortcuts")
+}
+
+// TestEmojiAndRules writes with a custom emoji as a member who has to wait and
+// may not mention everyone, at both sizes.
+func TestEmojiAndRules(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, _ string) {
+		ada.Eval(fmt.Sprintf(`fetch("api/v1/admin/emoji/blob", { method: "PUT", headers: { "Content-Type": "image/png" }, body: Uint8Array.from(atob(%q), (c) => c.charCodeAt(0)) })`,
+			base64.StdEncoding.EncodeToString(picture(t, 200, 200))))
+		var tea struct{ ID string }
+		bob.call("POST", "/rooms", map[string]string{"name": "tea"}, &tea)
+		a.call("POST", "/rooms/tea/join", nil, nil)
+		a.call("PATCH", "/admin/community", map[string]string{"mention_everyone": "moderators"}, nil)
+		a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
+		bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
+		bob.call("PATCH", "/rooms/tea/rules", map[string]int{"slow_mode_s": 3600}, nil)
+		say(bob, tea.ID, "@ada @channel see #coffee :blob: :unknown:")
+		ada.goTo(tea.ID)
+		images := `[...document.querySelectorAll(%q)].filter((e) => e.naturalWidth > 0).length === %d`
+		ada.Until("see the emoji", images, ".body .custom-emoji", 1)
+		ada.Sees("@Ada Lovelace @channel see #coffee  :unknown:")
+		if row := lastBody + `.closest(".row")`; path.Base(t.Name()) == "phone" {
+			ada.use(row, "More emoji")
+		} else {
+			ada.use(row, "React")
+		}
+		ada.Until("find it in the picker", images, "dialog .custom-emoji", 1)
+		ada.variants("picker")
+		ada.Click("blob")
+		ada.Until("have reacted with it", images, "[data-testid=reaction] .custom-emoji", 1)
+
+		ada.Type("@room :blo")
+		ada.Until("be offered it", images, "[data-testid=completion] li:first-child .custom-emoji", 1)
+		ada.Until("be told about @room", `document.querySelector("[data-testid=everyone-hint]")`)
+		ada.variants("completer")
+		ada.Run(tab)
+		ada.has("@room :blob: ")
+		ada.Click("Send")
+		ada.Until("have sent it without a mention", lastBody+`.textContent === "@room " && !`+lastBody+`.querySelector(".mention")`)
+
+		ada.Type("and @here too")
+		ada.Run(chromedp.Reload())
+		ada.Until("have to wait", `/ (1:00:00|5\d:\d\d)\.$/.test(document.querySelector("[data-testid=slow-mode]").textContent) && document.querySelector(".send").disabled`)
+		ada.has("and @here too")
+		ada.variants("slow-mode")
+		ada.accessible("slow mode")
+
+		bob.call("DELETE", "/admin/emoji/blob", nil, nil)
+		ada.Sees("@room :blob:")
+		bob.call("PATCH", "/rooms/tea/rules", map[string]int{"slow_mode_s": 0}, nil)
+		ada.Until("be free to send", `!document.querySelector(".send").disabled`)
+		ada.Click("Send")
+		ada.Sees("and @here too")
+	})
+}
+
+// variants takes screenshots in light, dark and right to left, if -shots is set.
+func (w *window) variants(screen string) {
+	w.T.Helper()
+	if *shotsDir == "" {
+		return
+	}
+	for _, v := range [][3]string{{"dark", "dark", "ltr"}, {"rtl", "light", "rtl"}, {"light", "light", "ltr"}} {
+		w.Eval(fmt.Sprintf(`document.dir = %q`, v[2]))
+		w.Scheme(v[1])
+		w.picture("writing-" + screen + "-" + path.Base(w.T.Name()) + "-" + v[0])
+	}
+}

@@ -1,0 +1,193 @@
+package e2e_test
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/internal/testenv/mailpit"
+)
+
+// withMail restarts nodes with a mail server. Links lead to the first.
+func withMail(t *testing.T, nodes ...*node) *mailpit.Server {
+	server := mailpit.Start(t)
+	for _, n := range nodes {
+		n.kill()
+		n.flags = []string{"--smtp", "smtp://" + server.SMTP + "?from=chat@example.org", "--public-url", nodes[0].url(), "--digest-every", "1s"}
+		n.start(t)
+	}
+	return server
+}
+
+// linkIn returns a mail's link to a node's page, by the name in its fragment.
+func (n *node) linkIn(t *testing.T, m mailpit.Mail, name string) string {
+	t.Helper()
+	link := regexp.MustCompile(regexp.QuoteMeta(n.url()+"/#"+name+"=") + `\S+`).FindString(m.Text)
+	if link == "" {
+		t.Fatalf("no link with %s in %+v", name, m)
+	}
+	return link
+}
+
+func (w *window) isSignedIn() {
+	w.T.Helper()
+	w.Until("be signed in", `!!document.querySelector(".shell")`)
+}
+
+func TestPasswordResetByMail(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	mail := withMail(t, n)
+	ada := n.setUp(t).open("ada", "/")
+	ada.settingsPage("Account")
+	ada.Fill("email", "Ada@example.org")
+	ada.Click("Send confirmation link")
+	ada.reads("pending-email", "Ada@example.org")
+	ada.escapeDialog()
+
+	phone := openWindow(t, "phone", n.linkIn(t, mail.Next("ada@example.org"), "email"))
+	phone.Fill("username", "ada")
+	phone.Fill("password", password)
+	phone.Click("Sign in")
+	phone.Click("Confirm address")
+	phone.reads("mail-done", "confirmed")
+	ada.settingsPage("Account")
+	ada.reads("own-email", "Ada@example.org The address is confirmed")
+	ada.inspect("own-email")
+	ada.Click("Sign out")
+
+	ada.Click("Forgot password?")
+	ada.Fill("email", "ada@example.org")
+	ada.inspect("reset")
+	ada.Click("Send link")
+	ada.reads("mail-done", "If an account")
+	link := n.linkIn(t, mail.Next("ada@example.org"), "password")
+	ada.Eval(`location.href = "` + link + `"`)
+	ada.reads("linked-account", "@ada")
+	ada.inspect("linked-account")
+	ada.Fill("password", "another password")
+	ada.Click("Save")
+	ada.isSignedIn()
+	n.login(t, "ada", "another password")
+	phone.Until("be signed out", `!!document.querySelector("input[name=password]")`)
+	phone.Eval(`location.href = "` + link + `"`)
+	phone.reads("intro", "no longer valid")
+	if m := mail.Next("ada@example.org"); !strings.Contains(m.Text, "- password") {
+		t.Errorf("after the new password, the owner got %+v", m)
+	}
+
+	ada.settingsPage("Account")
+	ada.Click("Remove address")
+	if m := mail.Next("ada@example.org"); !strings.Contains(m.Subject, "has changed") {
+		t.Errorf("the former address got %+v", m)
+	}
+}
+
+func TestAdministratorSendsMail(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	mail := withMail(t, n)
+	ada := n.setUp(t).open("ada", "/")
+	n.register(t, "bob", "Bob Kahn")
+	ada.Click("Administration")
+	ada.section("People")
+	ada.manage("Bob Kahn", "E-mail address")
+	ada.Fill("email", "bob@example.org")
+	ada.Click("Save")
+	ada.Until("have saved", `!document.querySelector("dialog")`)
+	ada.manage("Bob Kahn", "E-mail a password link")
+	ada.toasted("bob@example.org")
+	other := openWindow(t, "other", n.linkIn(t, mail.Next("bob@example.org"), "password"))
+	other.reads("linked-account", "Bob Kahn")
+
+	ada.Click("Invite people")
+	ada.Fill("email", "cyd@example.org")
+	ada.inspect("invite-by-mail")
+	ada.Click("Create link")
+	other.Eval(`location.href = "` + n.linkIn(t, mail.Next("cyd@example.org"), "invite") + `"`)
+	other.reads("intro", "invited")
+	other.Register("cyd", "Cyd", password)
+}
+
+func TestDigestOfACluster(t *testing.T) {
+	t.Parallel()
+	nodes := startCluster(t, 2)
+	n, mail := nodes[0], withMail(t, nodes...)
+	w := openWindow(t, "bob", "about:blank")
+	ada, bob := n.register(t, "ada", "Ada Lovelace"), n.register(t, "bob", "Bob Kahn")
+	room := openCafe(ada, bob)
+	bob.call("PUT", "/me/email", map[string]any{"email": "bob@example.org"}, nil)
+	_, code, _ := strings.Cut(n.linkIn(t, mail.Next("bob@example.org"), "email"), "=")
+	bob.call("POST", "/me/email/confirm", map[string]any{"code": code}, nil)
+	var m mailpit.Mail
+	for _, text := range []string{"@bob one", "@bob two", "@bob three"} { // a repeated digest would take the next one's place
+		say(ada, room, text)
+		if m = mail.Next("bob@example.org"); !strings.Contains(m.Text, text) || !strings.Contains(m.Text, "@ada (Ada Lovelace)") || strings.Count(m.Text, "> ") != 1 {
+			t.Fatalf("want only %q: %s", text, m.Text)
+		}
+	}
+	wantDigests := func(want bool) {
+		t.Helper()
+		var account struct{ Digest bool }
+		if bob.call("GET", "/me/account", nil, &account); account.Digest != want {
+			t.Errorf("digests are on: %v", account.Digest)
+		}
+	}
+	url := strings.Trim(m.Header.Get("List-Unsubscribe"), "<>")
+	w.Run(chromedp.Navigate(url))
+	w.Until("be asked", `!!document.querySelector("form")`)
+	w.inspect("unsubscribe")
+	wantDigests(true)
+	w.Click("Unsubscribe")
+	w.reads("mail-done", "no more")
+	wantDigests(false)
+
+	w.Click("Open the chat")
+	w.Fill("username", "bob")
+	w.Fill("password", password)
+	w.Click("Sign in")
+	w.settingsPage("Account")
+	w.ClickOn(`document.querySelector("[name=digest]:not(:checked)")`)
+	w.save()
+	w.untilGet("/me/account", `s.digest`)
+	for _, wrong := range []string{"X", ""} {
+		response, err := http.Post(url+wrong, "application/x-www-form-urlencoded", strings.NewReader(m.Header.Get("List-Unsubscribe-Post")))
+		check(t, err)
+		response.Body.Close()
+		wantDigests(wrong != "")
+	}
+}
+
+func TestRenameAndDeleteOwnAccount(t *testing.T) {
+	t.Parallel()
+	ada, n, _, b, room := cafe(t)
+	say(b, room, "goodbye")
+	ada.Sees("goodbye")
+	bob := n.login(t, "bob", password).open("bob", "/")
+	bob.settingsPage("Account")
+	for _, name := range []string{"ada", "robert"} {
+		bob.Eval(`document.querySelector("dialog [name=username]").value = ""`)
+		bob.Fill("username", name)
+		if bob.Click("Change username"); name == "ada" {
+			bob.reads("error-username", "taken")
+		}
+	}
+	bob.Until("have saved", `document.querySelector("dialog .saved").textContent !== ""`)
+	n.login(t, "robert", password)
+	bob.Click("Delete my account")
+	bob.Fill("confirm", "robert")
+	bob.ClickOn(`document.querySelector("[name=delete_messages]")`)
+	bob.inspect("delete-own-account")
+	bob.Click("Delete permanently")
+	bob.toasted("Your account is deleted")
+	ada.Until("lose the message", `!document.querySelector(".log").textContent.includes("goodbye")`)
+
+	ada.settingsPage("Account")
+	ada.Click("Delete my account")
+	ada.Fill("confirm", "ada")
+	ada.Click("Delete permanently")
+	ada.reads("form-error", "only administrator")
+}

@@ -1,0 +1,53 @@
+package e2e_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+// On a busy device, a list may follow a link before the browser has reported its size.
+func TestLinkBeforeFirstFrame(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
+		root := say(a, room, "lunch?")
+		var last string
+		for i := range 30 {
+			last = bob.reply(room, root, fmt.Sprint("reply ", i))
+		}
+		ada.hasBadges(room, "30", "1")
+		ada.goTo(room + "/thread/" + root)
+		ada.seesInThread("reply 0")
+		ada.goTo("")
+		ada.Until("leave the thread", "!%s", openThread)
+		ada.Eval(`void (ResizeObserver.prototype.observe = () => {})`)
+		ada.goTo(room + "/" + last)
+		ada.seesInThread("reply 29")
+	})
+}
+
+// A link wins over the jump to the first unread message, even if the page for that arrives later.
+func TestLinkWhileOpening(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
+		root := say(a, room, "lunch?")
+		ada.Sees("lunch?")
+		var last string
+		for i := range 80 {
+			last = bob.reply(room, root, fmt.Sprint("reply ", i))
+		}
+		ada.hasBadges(room, "80", "1")
+		ada.Eval(`{
+			const { send } = WebSocket.prototype;
+			WebSocket.prototype.send = function (text) {
+				if (window.release || !text.includes("around=")) send.call(this, text);
+				else window.release = () => send.call(this, text);
+			};
+		}`)
+		ada.goTo(room + "/thread/" + root)
+		ada.Until("request the first unread reply", `Boolean(window.release)`)
+		ada.goTo(room + "/thread/" + root + "/" + last)
+		ada.Settle()
+		ada.Eval(`release()`)
+		ada.Until("end the opening", `document.querySelector("[data-testid=thread-log] .log-rows").style.opacity === ""`)
+		ada.Settle()
+		ada.seesInThread("reply 79")
+	})
+}

@@ -1,0 +1,208 @@
+package e2e_test
+
+import (
+	"bytes"
+	_ "embed"
+	"flag"
+	"fmt"
+	"net/http"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
+	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+// make check-calls runs the tests whose names begin with TestLiveKit. They use fixed ports, so none is parallel.
+
+var liveKitBinary = flag.String("calls.livekit", "", "the binary of LiveKit, for the tests of make check-calls")
+
+//go:embed testdata/call-probe.js
+var callProbe string
+
+const (
+	liveKitURL    = "http://127.0.0.1:7880"
+	liveKitSecret = "the-secret-of-a-livekit-for-tests"
+	mediaUDP      = "7882/udp"
+	mediaTCP      = "7881/tcp"
+)
+
+// callLab has LiveKit and klatch on one host, and browsers on another.
+type callLab struct {
+	*twohosts.Network
+	t       *testing.T
+	livekit *serve.Process
+	devices int
+}
+
+// callsTimeUp is the time limit of all these tests together.
+var callsTimeUp func() bool
+
+// newCallLab returns the two hosts, on which nothing runs yet.
+func newCallLab(t *testing.T) *callLab {
+	t.Helper()
+	if *liveKitBinary == "" {
+		t.Skip("make check-calls runs this")
+	}
+	if callsTimeUp == nil {
+		callsTimeUp = testenv.TimeLimit(t)
+	} else if callsTimeUp() {
+		t.Skip("the SLICE is over")
+	}
+	return &callLab{Network: twohosts.Start(t), t: t}
+}
+
+// liveCafe starts LiveKit and a node. The administrator ada and bob have her room open, and are in no call.
+func liveCafe(t *testing.T) (lab *callLab, n *node, ada, bob *talker, room string) {
+	t.Helper()
+	lab = newCallLab(t)
+	lab.startLiveKit(lab.config(twohosts.ServerIP))
+	n = lab.newNode()
+	n.start(t)
+	ada, bob = lab.signUp(n.setupLink(t), "ada", "Ada Lovelace"), lab.signUp(n.url(), "bob", "Bob Kahn")
+	room = openCafe(ada.api, bob.api)
+	ada.show(room)
+	bob.show(room)
+	return lab, n, ada, bob, room
+}
+
+// config returns LiveKit's configuration, with the address that it advertises.
+func (lab *callLab) config(address string) string {
+	lab.t.Helper()
+	cmd := exec.Command(testenv.Klatch(lab.t), "admin", "calls", "config", "--address", address)
+	cmd.Env = append(serve.Environ(), "KLATCH_LIVEKIT_SECRET="+liveKitSecret)
+	config, err := cmd.Output()
+	check(lab.t, err)
+	return string(config)
+}
+
+// startLiveKit kills the previous LiveKit, if any, and waits until a new one serves.
+func (lab *callLab) startLiveKit(config string) {
+	t := lab.t
+	t.Helper()
+	if lab.livekit != nil {
+		lab.livekit.Kill()
+	}
+	var log bytes.Buffer
+	cmd := exec.Command(*liveKitBinary, "--config-body", config)
+	cmd.Env, cmd.Stderr = []string{}, &log
+	process, err := serve.Start(cmd)
+	check(t, err)
+	lab.livekit = process
+	t.Cleanup(func() {
+		if process.Kill(); t.Failed() && log.Len() > 0 {
+			t.Logf("the end of LiveKit's log:\n%s", log.Bytes()[max(0, log.Len()-4000):])
+		}
+	})
+	await(t, "LiveKit serves", func() bool {
+		response, err := http.Get(liveKitURL)
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+	})
+}
+
+// newNode returns a node with the flags for calls. It is not started.
+func (lab *callLab) newNode() *node {
+	lab.t.Helper()
+	n := newNode(lab.t)
+	n.flags = []string{"--livekit-url", liveKitURL, "--livekit-secret", liveKitSecret}
+	return n
+}
+
+// device returns a computer on the client host, whose tone is no overtone of another's.
+func (lab *callLab) device() callDevice {
+	lab.devices++
+	return callDevice{Tone: 550 + 150*lab.devices, Prefix: lab.OnClient, Script: callProbe}
+}
+
+// talker is a user with a browser of their own, whose microphone plays a tone.
+type talker struct {
+	*window
+	t    *testing.T
+	id   string
+	tone int
+	api  *caller // another session than the browser's
+}
+
+// signUp creates an account in a new Chromium, at a node's URL or its setup link.
+func (lab *callLab) signUp(url, username, display string, options ...chromedp.ExecAllocatorOption) *talker {
+	lab.t.Helper()
+	device := lab.device()
+	w := &window{device.Open(lab.t, username, url, options...)}
+	base, _, invited := strings.Cut(url, "/#")
+	if !invited {
+		w.Click("Create an account")
+	}
+	w.Register(username, display, password)
+	api := login(lab.t, base, username, password)
+	var me struct{ ID string }
+	api.call("GET", "/users/"+username, nil, &me)
+	return &talker{w, lab.t, me.ID, device.Tone, api}
+}
+
+// tab opens the page again in the same browser.
+func (p *talker) tab(url string) *talker {
+	p.t.Helper()
+	other := *p
+	other.window = p.openTab(p.Name+"'s other tab", "about:blank")
+	other.Run(browsertest.OnNewDocument(callProbe), chromedp.Navigate(url))
+	return &other
+}
+
+// show opens a room, and waits for it.
+func (p *talker) show(room string) {
+	p.t.Helper()
+	p.goTo(room)
+	p.Until("have the room open", `document.querySelector('[data-testid=room-link][aria-current][href*="%s"]') && document.querySelector("[data-testid=log]")`, room)
+}
+
+// joinCall starts or joins the call of the open room.
+func (p *talker) joinCall() {
+	p.t.Helper()
+	p.ClickOn(visible("call-button"))
+	p.callIs("connected")
+}
+
+const dockStatus = `(document.querySelector("[data-testid=call-dock]")?.dataset.status ?? "") === %q`
+
+// callIs waits for a status of the dock; "" means no dock.
+func (p *talker) callIs(status string) {
+	p.t.Helper()
+	p.Until(fmt.Sprintf("have the call's status %q", status), dockStatus, status)
+}
+
+// audible is a script: whether a page plays this user's tone.
+func (p *talker) audible() string { return fmt.Sprintf("probe.hears(%q, %d)", p.id, p.tone) }
+
+func (p *talker) hears(other *talker) {
+	p.t.Helper()
+	p.Until("hear "+other.Name, "%s", other.audible())
+}
+
+// hearsNot waits for a whole second without the other's tone.
+func (p *talker) hearsNot(other *talker) {
+	p.t.Helper()
+	p.Eval(`probe.heardAt = Date.now()`)
+	p.Until("stop hearing "+other.Name, `(%s && (probe.heardAt = Date.now()), Date.now() - probe.heardAt > 1000)`, other.audible())
+}
+
+// decodes waits for five more frames of the other's "camera" or "screen_share".
+func (p *talker) decodes(other *talker, source string) {
+	p.t.Helper()
+	awaitFrames(p.t, p.Name, other.id, source, func(script string) int { return browsertest.Value[int](p.Window, script) })
+}
+
+func awaitFrames(t *testing.T, viewer, user, source string, eval func(script string) int) {
+	t.Helper()
+	script := fmt.Sprintf("new Promise((later) => setTimeout(later, 100)).then(() => probe.frames(%q, %q))", user, source)
+	least := eval(script)
+	await(t, viewer+" decodes the "+source, func() bool {
+		frames := eval(script)
+		least = min(least, frames) // a new connection counts from zero
+		return frames >= least+5
+	})
+}

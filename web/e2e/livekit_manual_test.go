@@ -1,0 +1,124 @@
+package e2e_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
+	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
+)
+
+// operator follows docs/calls.md on a machine whose root is a temporary directory.
+type operator struct {
+	t          *testing.T
+	root, data string
+}
+
+func newOperator(t *testing.T, data string) *operator {
+	o := &operator{t, t.TempDir(), data}
+	check(t, os.CopyFS(o.root+"/docs/systemd", os.DirFS("../../docs/systemd")))
+	check(t, os.WriteFile(o.root+"/livekit-server", fmt.Appendf(nil, "#!/bin/sh\nexec %q \"$@\"\n", *liveKitBinary), 0o700))
+	o.run("mkdir -p /usr/local/bin /etc/klatch /etc/systemd/system")
+	check(t, os.Symlink(testenv.Klatch(t), o.root+"/usr/local/bin/klatch"))
+	return o
+}
+
+func (o *operator) find(file, pattern string) string {
+	o.t.Helper()
+	text, err := os.ReadFile(file)
+	m := regexp.MustCompile(pattern).FindSubmatch(text)
+	if m == nil {
+		o.t.Fatalf("%s lacks %s (%v)", file, pattern, err)
+	}
+	return string(m[1])
+}
+
+// steps returns the commands below a heading.
+func (o *operator) steps(heading string) []string {
+	return strings.Split(o.find("../../docs/calls.md", "(?s)# "+heading+"\n.*?```sh\n(.*?)\n```"), "\n")
+}
+
+func (o *operator) shell(line string) *exec.Cmd {
+	const standIns = `sudo() { "$@"; }; curl() { tar -cz livekit-server; }; systemctl() { exit 1; }; `
+	line = strings.NewReplacer("/usr/local/", o.root+"/usr/local/", "/etc/", o.root+"/etc/", "/var/lib/klatch", o.data, "203.0.113.7", twohosts.ServerIP).Replace(line)
+	cmd := exec.Command("bash", "-euo", "pipefail", "-c", standIns+line)
+	cmd.Dir, cmd.Env = o.root, []string{"PATH=" + o.root + "/usr/local/bin:" + os.Getenv("PATH"), "CREDENTIALS_DIRECTORY=" + o.root}
+	return cmd
+}
+
+func (o *operator) run(line string) {
+	o.t.Helper()
+	if out, err := o.shell(line).CombinedOutput(); err != nil {
+		o.t.Fatalf("%s: %v\n%s", line, err, out)
+	}
+}
+
+func (o *operator) start(line string) *serve.Process {
+	p, err := serve.Start(o.shell(line))
+	check(o.t, err)
+	o.t.Cleanup(func() { p.Kill() })
+	return p
+}
+
+func (o *operator) awaitCheck() {
+	o.t.Helper()
+	await(o.t, "the check passes", func() bool { return o.shell(o.steps("Check")[0]).Run() == nil })
+}
+
+// TestLiveKitManual goes from a running klatch to a call in five commands. It plays systemd, by the unit's lines.
+func TestLiveKitManual(t *testing.T) {
+	lab, n := newCallLab(t), newNode(t)
+	n.start(t)
+	ada, bob := lab.signUp(n.setupLink(t), "ada", "Ada Lovelace"), lab.signUp(n.url(), "bob", "Bob Kahn")
+	room, o := openCafe(ada.api, bob.api), newOperator(t, n.data)
+	unit := func(key string) string {
+		return o.find(filepath.Join(o.root, "etc/systemd/system/klatch-livekit.service"), "\n"+key+"=-?(.*)")
+	}
+	var livekit *serve.Process
+	for i, line := range o.steps("systemd") {
+		switch {
+		case i == 5:
+			t.Fatal("the setup has more than five commands")
+		case line == "sudo systemctl enable --now klatch-livekit":
+			name, source, _ := strings.Cut(unit("LoadCredential"), ":")
+			livekit = o.start("cp " + source + " " + name + "; exec " + unit("ExecStart"))
+		case line == "sudo systemctl restart klatch":
+			n.kill()
+			o.start("set -a; . " + o.find("../../docs/systemd/klatch.service", "\nEnvironmentFile=-(.*)") + "; exec klatch serve " + strings.Join(n.args(), " "))
+		default:
+			o.run(line)
+		}
+	}
+	o.awaitCheck()
+	for _, p := range []*talker{ada, bob} {
+		p.show(room)
+		p.joinCall()
+	}
+	bob.hears(ada)
+
+	// The unit stops LiveKit although the call continues.
+	o.run(fmt.Sprintf("MAINPID=%d; %s", livekit.Pid, unit("ExecStop")))
+	check(t, livekit.Signal(syscall.SIGTERM))
+	await(t, "LiveKit exits", func() bool { return livekit.Signal(syscall.Signal(0)) != nil })
+}
+
+func TestLiveKitManualByHand(t *testing.T) {
+	newCallLab(t)
+	o := newOperator(t, t.TempDir())
+	o.run(o.steps("systemd")[0])
+	steps := o.steps("By hand")
+	if len(steps) != 4 {
+		t.Fatalf("want four commands after the download: %q", steps)
+	}
+	o.run(steps[0])
+	o.start("exec " + strings.TrimSuffix(steps[1], "&"))
+	o.start(steps[2] + "; exec " + steps[3] + " --data /var/lib/klatch")
+	o.awaitCheck()
+}
