@@ -20,7 +20,7 @@ RELEASED := cbf9f0a 91a9be7 7221f90 b0c9ff5f 8188ec70
 run: build
 	@exec bin/klatch serve
 
-# The example of docs/support-desk.md.
+# The example of docs/build/support-desk.md.
 run-desk: build
 	@PATH="$$PWD/bin:$$PATH" exec docs/examples/desk/start.sh
 
@@ -68,5 +68,5 @@ web/node_modules: web/package-lock.json
 	@npm --prefix web ci --no-audit --no-fund
 	touch $@
 
-# Every check belongs to one of three lists: docs/testing.md describes them.
+# Every check belongs to one of three lists: docs/develop/testing.md describes them.
 include .ci/ci.mk .ci/long.mk .ci/costs.mk

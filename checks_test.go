@@ -22,7 +22,7 @@ func TestEveryCheckIsInOneList(t *testing.T) {
 		check(t, err)
 		rules += strings.ReplaceAll(string(text), "\\\n", "")
 	}
-	manual, lists := readPages(t)["docs/testing.md"], map[string]int{}
+	manual, lists := readPages(t)["docs/develop/testing.md"], map[string]int{}
 	for _, list := range regexp.MustCompile(`(?m)^\w+_CHECKS := (.*)`).FindAllStringSubmatch(rules, -1) {
 		for target := range strings.FieldsSeq(list[1]) {
 			lists[target]++
@@ -30,7 +30,7 @@ func TestEveryCheckIsInOneList(t *testing.T) {
 				t.Errorf("%s is listed and has no rule, so it always passes", target)
 			}
 			if !strings.Contains(manual, "`"+target+"`") {
-				t.Errorf("docs/testing.md does not describe %s", target)
+				t.Errorf("docs/develop/testing.md does not describe %s", target)
 			}
 		}
 	}

@@ -107,7 +107,7 @@ var (
 // A page about a task has one topic, and the README leads to each page. Commands count as words.
 func TestManualPages(t *testing.T) {
 	pages := readPages(t)
-	lookup := []string{"docs/limits.md", "docs/troubleshooting.md", "docs/upgrade.md"}
+	lookup := []string{"docs/reference/limits.md", "docs/run/troubleshooting.md", "docs/run/upgrade.md"}
 	for path, text := range pages {
 		if filepath.Dir(path) != "docs" {
 			continue

@@ -27,14 +27,14 @@ func readText(t *testing.T, name string) string {
 
 // All Go code in the guide is a copy of code that compiles.
 func TestGuideCodeCompiles(t *testing.T) {
-	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readText(t, "docs/go.md"), -1)
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readText(t, "docs/build/go.md"), -1)
 	if len(blocks) < 2 || blocks[0][1] != readText(t, guideProgram) || strings.Count(blocks[0][1], "\n") > 25 {
-		t.Fatalf("docs/go.md must begin with %s, in at most 25 lines", guideProgram)
+		t.Fatalf("docs/build/go.md must begin with %s, in at most 25 lines", guideProgram)
 	}
 	examples := strings.ReplaceAll(readText(t, "example_test.go"), "\n\t", "\n")
 	for _, block := range blocks[1:] {
 		if !strings.Contains(examples, block[1]) {
-			t.Errorf("example_test.go lacks this code of docs/go.md:\n%s", block[1])
+			t.Errorf("example_test.go lacks this code of docs/build/go.md:\n%s", block[1])
 		}
 	}
 }

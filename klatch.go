@@ -13,7 +13,7 @@
 // no limits or garbage collector settings, and opens no TCP port unless Config.Settings names one.
 // Several instances can run side by side, each with its own data directory.
 //
-// The guide is https://github.com/klatch-chat/klatch/blob/main/docs/go.md.
+// The guide is https://github.com/klatch-chat/klatch/blob/main/docs/build/go.md.
 package klatch
 
 import (

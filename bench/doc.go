@@ -63,7 +63,7 @@
 //   - crash: the same after kill -9; only if --phases names it
 //   - all-hands: all open the large room within 30 s, half react within 15 s, half vote within 30 s. Every
 //     page's totals must be right 2 s later, or 10 s where it refetches polls
-//   - warm-up, costs and erasure: see docs/benchmarks.md, which also describes --age
+//   - warm-up, costs and erasure: see docs/develop/benchmarks.md, which also describes --age
 //
 // A page that has missed more than 16 KiB gets no replay, and reads its state again. The report counts that among
 // the frames, as "ready without replay". A message is then lost if the page neither receives it nor finds it covered

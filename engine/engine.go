@@ -11,7 +11,7 @@
 //   - WaitFor holds a request back until the node has applied a position.
 //   - Nothing waits for the reader of a session, and all queues are bounded in bytes.
 //
-// docs/guarantees.md has them all.
+// docs/reference/guarantees.md has them all.
 //
 // # A facade
 //

@@ -3924,7 +3924,7 @@ type SearchQuery = core.SearchQuery
 //	type SearchRequest struct {
 //		// Text is words, which messages have in any order, "phrases", -words that they do not have,
 //		// alternatives with OR, and filters such as from:NAME, in:ROOM, during:DAY and has:file.
-//		// docs/search.md has the rules.
+//		// docs/use/search.md has the rules.
 //		Text     string
 //		Cursor   ID             // SearchPage.Next; zero: from the newest message
 //		Limit    int            // 1 to MaxPage

@@ -21,7 +21,7 @@
 // The curves (rooms-curve, hall-curve) measure latency and CPU at each rate up to
 // the knee, the highest that keeps p99 within 100 ms. They take two minutes for a
 // server and are run only by name; --rates measures some rates alone, which has
-// the servers alternate more often. docs/benchmarks.md describes the other scenarios.
+// the servers alternate more often. docs/develop/benchmarks.md describes the other scenarios.
 //
 // Pages of messages over HTTP are compared with what many put in front of their
 // database: Express with answers kept in Redis (express/server.mjs). Both are

@@ -117,7 +117,7 @@ func (b *brokers) manage(ctx context.Context, do func(jetstream.JetStream) error
 	return poll(ctx, pollEvery, func() error { return do(js) })
 }
 
-// createStream creates a stream with a limit, as docs/nats.md tells operators to.
+// createStream creates a stream with a limit, as docs/run/nats.md tells operators to.
 func (b *brokers) createStream(ctx context.Context) error {
 	return b.manage(ctx, func(js jetstream.JetStream) error {
 		_, err := js.CreateStream(context.Background(), jetstream.StreamConfig{ // with the library's short timeout

@@ -74,7 +74,7 @@ func openChatExport(name string) (*chatExport, error) {
 		return &chatExport{a, "Discord", func(ctx context.Context, s record.Sink) error { return discord.Read(ctx, a, files, s) }}, nil
 	}
 	return nil, errors.Join(errors.New("this is not a klatch export, a Slack export (a zip or folder with channels.json), DiscordChatExporter's JSON or a Mattermost bulk export "+
-		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/export.md describes a format to convert others to"), a.Close())
+		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/run/export.md describes a format to convert others to"), a.Close())
 }
 
 // importChat brings the export of another chat into a running node.

@@ -12,7 +12,7 @@ var yamlBlock = regexp.MustCompile("(?ms)^( *)```yaml\n(.*?)^ *```$")
 
 // TestSamples loads the configuration files that pages of docs show.
 func TestSamples(t *testing.T) {
-	for page, want := range map[string]int{"install.md": 2, "cluster.md": 1} {
+	for page, want := range map[string]int{"run/install.md": 2, "run/cluster.md": 1} {
 		text, err := os.ReadFile(filepath.Join("..", "..", "docs", page))
 		if err != nil {
 			t.Fatal(err)

@@ -10,10 +10,10 @@ import (
 	"testing"
 )
 
-// TestScheduledBackups runs the commands of docs/backup.md as cron and systemd do: without an
+// TestScheduledBackups runs the commands of docs/run/backup.md as cron and systemd do: without an
 // environment. Each makes a backup, and fourteen are left.
 func TestScheduledBackups(t *testing.T) {
-	page, err := os.ReadFile("../../docs/backup.md")
+	page, err := os.ReadFile("../../docs/run/backup.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,10 +16,10 @@ import (
 )
 
 // TestUnderPath uses klatch at /chat/ behind nginx, in a browser and by programs: with the
-// configurations of docs/install.md, whose proxy passes the path on or removes it, and with
+// configurations of docs/run/install.md, whose proxy passes the path on or removes it, and with
 // the one that klatch prints.
 func TestUnderPath(t *testing.T) {
-	page, err := os.ReadFile("../../docs/install.md")
+	page, err := os.ReadFile("../../docs/run/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}

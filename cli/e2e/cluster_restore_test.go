@@ -12,7 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
-// backedUpCluster starts three nodes as docs/cluster.md does: all join all, and the first has the backup.
+// backedUpCluster starts three nodes as docs/run/cluster.md does: all join all, and the first has the backup.
 func backedUpCluster(t *testing.T) (nodes []*groupNode, bucket string) {
 	testenv.Long(t, "restores a cluster")
 	bucket, _ = faultyBucket(t)

@@ -12,7 +12,7 @@ import (
 )
 
 // TestProxyOfOneNode runs proxies in front of a node that is in no cluster, with the configurations
-// that it prints and with those of docs/install.md. Refused requests, a start and a crash of the node
+// that it prints and with those of docs/run/install.md. Refused requests, a start and a crash of the node
 // keep nobody away for longer than they last.
 func TestProxyOfOneNode(t *testing.T) {
 	t.Parallel()

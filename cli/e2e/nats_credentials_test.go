@@ -49,10 +49,10 @@ func mutualCertificate(t *testing.T) (cert, key string) {
 	return cert, key
 }
 
-// TestNATSPasswordAndTLS uses the permissions of docs/nats.md, and makes each mistake that an operator can.
+// TestNATSPasswordAndTLS uses the permissions of docs/run/nats.md, and makes each mistake that an operator can.
 func TestNATSPasswordAndTLS(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/nats.md")
+	page, err := os.ReadFile("../../docs/run/nats.md")
 	mustSucceed(t, err)
 	permissions := regexp.MustCompile("(?s)permissions \\{.*?\n\\}").Find(page)
 	cert, key := mutualCertificate(t)

@@ -115,7 +115,7 @@ func TestNATSUploads(t *testing.T) {
 	}
 }
 
-// TestNATSUpgradeAndBack follows docs/nats.md from a gossip cluster to NATS and back, with a released
+// TestNATSUpgradeAndBack follows docs/run/nats.md from a gossip cluster to NATS and back, with a released
 // binary at both ends.
 func TestNATSUpgradeAndBack(t *testing.T) {
 	t.Parallel()

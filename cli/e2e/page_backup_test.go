@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// drillLines are the command lines of the drill in docs/backup.md, with all machines being this one.
+// drillLines are the command lines of the drill in docs/run/backup.md, with all machines being this one.
 func drillLines(t *testing.T) (lines []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/backup.md")
+	page, err := os.ReadFile("../../docs/run/backup.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,7 @@ func newTLSProxy(t *testing.T) *tlsProxy {
 	return p
 }
 
-// startApache runs the configuration of docs/install.md below a path, without ProxyPreserveHost and
+// startApache runs the configuration of docs/run/install.md below a path, without ProxyPreserveHost and
 // without forwarding headers. Requests alternate between the nodes.
 func (p *tlsProxy) startApache(t *testing.T, path string, nodes ...*testNode) {
 	t.Helper()

@@ -16,7 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-// proxySamples are the configurations of docs/install.md: where each begins on the page,
+// proxySamples are the configurations of docs/run/install.md: where each begins on the page,
 // what the test changes in it, and what goes around it.
 var proxySamples = map[string]struct {
 	fence  string
@@ -57,7 +57,7 @@ var proxySamples = map[string]struct {
 }
 
 // TestProxySample runs nginx, Apache and Caddy with the configurations of
-// docs/install.md in front of one node. A client opens a WebSocket by TLS, the node knows that
+// docs/run/install.md in front of one node. A client opens a WebSocket by TLS, the node knows that
 // it came by TLS, and a file of 2 MiB and a call pass.
 func TestProxySample(t *testing.T) {
 	cert, key, trusted := certificateFiles(t)
@@ -86,10 +86,10 @@ func TestProxySample(t *testing.T) {
 	}
 }
 
-// sampleConfig returns a configuration of docs/install.md for other addresses.
+// sampleConfig returns a configuration of docs/run/install.md for other addresses.
 func sampleConfig(t *testing.T, program, listen, node, cert, key string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/install.md")
+	page, err := os.ReadFile("../../docs/run/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ const (
 )
 
 // TestShopExample uses the widget and the packed client as an app does: in docs/examples/shop, and in the
-// examples of docs/apps.md and docs/widget.md.
+// examples of docs/build/apps.md and docs/build/widget.md.
 func TestShopExample(t *testing.T) {
 	browsertest.Need(t)
 	t.Parallel()
@@ -221,10 +221,10 @@ func letTokenExpire(t *testing.T, dir string) (check func()) {
 	}
 }
 
-// appsPage builds the TypeScript of docs/apps.md into an app, with the packages of the shop. Each block
+// appsPage builds the TypeScript of docs/build/apps.md into an app, with the packages of the shop. Each block
 // begins with the name of its file.
 func appsPage(t *testing.T, shop string) {
-	const page = "../../docs/apps.md"
+	const page = "../../docs/build/apps.md"
 	dir := filepath.Join(shop, "apps")
 	if err := os.CopyFS(dir, os.DirFS("testdata/apps")); err != nil {
 		t.Fatal(err)
@@ -233,7 +233,7 @@ func appsPage(t *testing.T, shop string) {
 	app := httptest.NewServer(mux)
 	t.Cleanup(app.Close)
 	n, script, env := serveFromScript(t, strings.Join(codeBlocks(t, page, "sh"), ""), app.URL)
-	for _, block := range append(codeBlocks(t, page, "tsx?"), codeBlocks(t, "../../docs/widget.md", "tsx?")...) {
+	for _, block := range append(codeBlocks(t, page, "tsx?"), codeBlocks(t, "../../docs/build/widget.md", "tsx?")...) {
 		name := strings.TrimSuffix(strings.Fields(block)[1], ",")
 		if err := os.WriteFile(filepath.Join(dir, "src", name), []byte(strings.ReplaceAll(block, "127.0.0.1:8080", n.addr)), 0o600); err != nil {
 			t.Fatal(err)

@@ -17,7 +17,7 @@ const chatTimeout = time.Minute
 
 var exampleChat = filepath.Join("..", "..", "docs", "examples", "socketio-chat")
 
-// TestSocketIOExample (I5) runs the example of docs/from-socketio.md as that page
+// TestSocketIOExample (I5) runs the example of docs/build/from-socketio.md as that page
 // tells it: two people talk, the network of one is cut, and she comes back to all
 // that she missed, in order and once.
 func TestSocketIOExample(t *testing.T) {

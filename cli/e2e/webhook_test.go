@@ -22,7 +22,7 @@ import (
 )
 
 // webhookManual is the page whose receiver TestWebhookManual runs.
-const webhookManual = "../../docs/webhooks.md"
+const webhookManual = "../../docs/build/webhooks.md"
 
 // webhookReceiver accepts the posts of one webhook, and checks their signatures.
 type webhookReceiver struct {

@@ -25,7 +25,7 @@ const problemsHead = `# Problems
 
 <!-- Generated from the code by make docs. -->
 
-All that ` + "`klatch health`" + ` can list. [Monitoring](../monitoring.md) has the thresholds.
+All that ` + "`klatch health`" + ` can list. [Monitoring](../run/monitoring.md) has the thresholds.
 
 | name | severity | problem | consequence | remedy |
 | --- | --- | --- | --- | --- |
@@ -48,7 +48,7 @@ func TestProblemDocsAreGenerated(t *testing.T) {
 		if !strings.Contains(tests, `begins("`+p.Name) && !strings.Contains(tests, `followsOutage("`+p.Name) {
 			t.Errorf("no test causes %s", p.Name)
 		}
-		for _, file := range append(translations, "../../docs/monitoring.md") {
+		for _, file := range append(translations, "../../docs/run/monitoring.md") {
 			if !strings.Contains(string(mustRead(t, file)), p.Name) {
 				t.Errorf("%s lacks %s", file, p.Name)
 			}

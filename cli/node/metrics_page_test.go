@@ -36,7 +36,7 @@ const metricsHead = `# Metrics
 
 Prometheus reads these from ` + "`/metrics`" + ` on ` + "`--ops-addr`" + `, with those of the Go runtime (` + "`go_`" + `) and the process (` + "`process_`" + `). Times are in seconds and sizes in bytes; counters end in ` + "`_total`" + ` and start with the process. Each node counts for itself: sum over all nodes. Labels have few values: at most 64 peers and origins.
 
-[grafana.json](../grafana.json) is a dashboard, [alerts.yml](../alerts.yml) has alerts, and [troubleshooting.md](../troubleshooting.md) explains what to do.
+[grafana.json](../grafana.json) is a dashboard, [alerts.yml](../alerts.yml) has alerts, and [troubleshooting.md](../run/troubleshooting.md) explains what to do.
 
 | metric | kind | labels | meaning |
 | --- | --- | --- | --- |

@@ -120,7 +120,7 @@ func TestAlerts(t *testing.T) {
 		if r.Annotations["summary"] == "" {
 			t.Errorf("%s has no summary", r.Alert)
 		}
-		anchor, ok := strings.CutPrefix(r.Annotations["runbook_url"], "troubleshooting.md#")
+		anchor, ok := strings.CutPrefix(r.Annotations["runbook_url"], "run/troubleshooting.md#")
 		if !ok || help.sections[anchor] == "" {
 			t.Errorf("%s: there is no section %s", r.Alert, strconv.Quote(r.Annotations["runbook_url"]))
 		} else if !strings.Contains(help.sections[anchor], "`"+r.Alert+"`") {

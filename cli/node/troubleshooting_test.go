@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// helpPage is docs/troubleshooting.md.
+// helpPage is docs/run/troubleshooting.md.
 type helpPage struct {
 	text     string
 	sections map[string]string // by anchor
@@ -31,7 +31,7 @@ var (
 
 func readHelp(t *testing.T) *helpPage {
 	t.Helper()
-	h := &helpPage{text: string(mustRead(t, "../../docs/troubleshooting.md")), sections: map[string]string{}, alerts: map[string]bool{}}
+	h := &helpPage{text: string(mustRead(t, "../../docs/run/troubleshooting.md")), sections: map[string]string{}, alerts: map[string]bool{}}
 	anchor := ""
 	for line := range strings.Lines(h.text) {
 		if m := heading.FindStringSubmatch(strings.TrimSuffix(line, "\n")); m != nil {
@@ -79,7 +79,7 @@ func TestTroubleshooting(t *testing.T) {
 	}
 	for _, m := range ownAnchor.FindAllStringSubmatch(help.text, -1) {
 		if help.sections[m[1]] == "" {
-			t.Errorf("docs/troubleshooting.md links to #%s, which it does not have", m[1])
+			t.Errorf("docs/run/troubleshooting.md links to #%s, which it does not have", m[1])
 		}
 	}
 }

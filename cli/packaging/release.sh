@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 
 # The previous release comes from the table of releases, because the first five have no tags.
-read -r previous previous_commit < <(sed -n 's/^| \(v[0-9.]*\) | \([0-9a-f]*\) |$/\1 \2/p' docs/upgrade.md | tail -n 1)
+read -r previous previous_commit < <(sed -n 's/^| \(v[0-9.]*\) | \([0-9a-f]*\) |$/\1 \2/p' docs/run/upgrade.md | tail -n 1)
 
 # Without a tag the version is one that Go, npm and both kinds of packages sort between that release and the next.
 version=$(git -c versionsort.suffix=- tag --points-at HEAD --sort=version:refname 'v[0-9]*' | tail -n 1)
@@ -76,7 +76,7 @@ out=$PWD/bin/release
 
 # Commits that change only tests and pages are no news to those who run klatch.
 {
-	printf '# klatch %s\n\nRead docs/upgrade.md before you upgrade. Changes since %s:\n\n' "$version" "$previous"
+	printf '# klatch %s\n\nRead docs/run/upgrade.md before you upgrade. Changes since %s:\n\n' "$version" "$previous"
 	git log --no-merges --format='- %s' "$previous_commit..HEAD" -- . ':!docs' ':!*.md' ':!*_test.go' ':!*/testdata' | sort
 } >bin/release/notes.md
 

@@ -43,7 +43,7 @@ func isFull(err error) bool {
 	return slices.Contains([]natsjs.ErrorCode{codeAccountFull, codeNoResources, codeStorageFull, codeStoreFailed}, errorCode(err))
 }
 
-var errNoResponse = errors.New("JetStream does not respond: most of its servers must run and reach each other, and this user needs the permissions in docs/nats.md")
+var errNoResponse = errors.New("JetStream does not respond: most of its servers must run and reach each other, and this user needs the permissions in docs/run/nats.md")
 
 // explainRequest adds the likely cause and the remedy to an error of JetStream.
 func explainRequest(err error) error {
@@ -55,7 +55,7 @@ func explainRequest(err error) error {
 	case code == codeNoPeers:
 		return fmt.Errorf("JetStream needs three running servers for a new stream (%w)", err)
 	case code == codeMaxBytesRequired:
-		return settingErrorf("the NATS account requires a size limit: create the stream yourself, as docs/nats.md shows (%w)", err)
+		return settingErrorf("the NATS account requires a size limit: create the stream yourself, as docs/run/nats.md shows (%w)", err)
 	case code == natsjs.JSErrCodeJetStreamNotEnabled, code == natsjs.JSErrCodeJetStreamNotEnabledForAccount, errors.Is(err, nats.ErrNoResponders):
 		return fmt.Errorf("JetStream does not respond: if that lasts, enable it on the NATS servers and for the account (%w)", err)
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, natsjs.ErrNoStreamResponse), errors.Is(err, nats.ErrReconnectBufExceeded), code == codeUnavailable:

@@ -264,7 +264,7 @@ func (d *asyncDocument) tables() string {
 	for _, m := range d.client {
 		text += schema.Row("`"+m.Name+"`", fieldWords(m.Payload), m.Summary, m.response)
 	}
-	text += "\n### From the server\n" + schema.Header("`type`", "fields", "[class](../websocket.md#watching)", "meaning")
+	text += "\n### From the server\n" + schema.Header("`type`", "fields", "[class](../build/websocket.md#watching)", "meaning")
 	for _, m := range d.server {
 		text += schema.Row("`"+m.Name+"`", fieldWords(m.Payload), m.class.String(), m.Summary)
 	}

@@ -20,7 +20,7 @@ var wrongResults = map[string]map[string]string{
 	"v0.5.0": {`a stream's second attempt: "conflict"`: "the first writer had given up, so half an answer stayed"},
 }
 
-// clientOptions restores the defaults of a release that conflict with those of an earlier one. docs/upgrade.md lists them.
+// clientOptions restores the defaults of a release that conflict with those of an earlier one. docs/run/upgrade.md lists them.
 var clientOptions = map[string]string{"v0.5.0": `{"archived": false, "others": "all"}`}
 
 // withV040 adds v0.4.0 to the selected releases, because v0.5.0 cannot show that the earlier defaults hold.

@@ -52,7 +52,7 @@ func TestPackedClient(t *testing.T) {
 	check(t, os.CopyFS(app, os.DirFS("../client/e2e")))
 	check(t, os.WriteFile(filepath.Join(app, "package.json"), []byte(`{"type":"module"}`), 0o600))
 	runIn(t, app, tsc, "--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "packed.ts", "activity.ts", "real-life.ts", "buttons.ts")
-	manual, err := os.ReadFile("../../docs/buttons.md")
+	manual, err := os.ReadFile("../../docs/build/buttons.md")
 	check(t, err)
 	bot := regexp.MustCompile("(?s)```js\n(.*?)```").FindSubmatch(manual)[1]
 	check(t, os.WriteFile(filepath.Join(app, "manual-bot.js"), bot, 0o600))

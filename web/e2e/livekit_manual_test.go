@@ -15,7 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
 )
 
-// operator follows docs/calls.md on a machine whose root is a temporary directory.
+// operator follows docs/run/calls.md on a machine whose root is a temporary directory.
 type operator struct {
 	t          *testing.T
 	root, data string
@@ -42,7 +42,7 @@ func (o *operator) find(file, pattern string) string {
 
 // steps returns the commands below a heading.
 func (o *operator) steps(heading string) []string {
-	return strings.Split(o.find("../../docs/calls.md", "(?s)# "+heading+"\n.*?```sh\n(.*?)\n```"), "\n")
+	return strings.Split(o.find("../../docs/run/calls.md", "(?s)# "+heading+"\n.*?```sh\n(.*?)\n```"), "\n")
 }
 
 func (o *operator) shell(line string) *exec.Cmd {

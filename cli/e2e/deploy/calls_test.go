@@ -26,10 +26,10 @@ const fakeDocker = `docker() {
 }
 `
 
-// TestComposeCalls follows docs/calls.md with each Compose file.
+// TestComposeCalls follows docs/run/calls.md with each Compose file.
 func TestComposeCalls(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/calls.md")
+	page, err := os.ReadFile("../../../docs/run/calls.md")
 	check(t, err)
 	commands := regexp.MustCompile("(?s)### Compose\n.*?```sh\n(.*?)```").FindSubmatch(page)[1]
 	for _, setup := range []string{"single", "cluster"} {

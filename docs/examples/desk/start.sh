@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs klatch and the desk until Ctrl-C, with new data each time. docs/support-desk.md explains it.
+# Runs klatch and the desk until Ctrl-C, with new data each time. docs/build/support-desk.md explains it.
 set -euo pipefail
 cd "$(dirname "$0")"
 if [ ! -d node_modules/@klatch/client ]; then # it is not on npm

@@ -1,5 +1,5 @@
 // Package erasure decides when deleted content leaves the disks, and when old messages expire. The
-// store does the erasing, and the engine the expiring; docs/erasure.md is the manual.
+// store does the erasing, and the engine the expiring; docs/run/erasure.md is the manual.
 //
 // # Data flow
 //

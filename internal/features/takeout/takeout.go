@@ -1,5 +1,5 @@
 // Package takeout writes one person's data as a zip archive, with pages for people and JSON for
-// programs. docs/personal-data.md describes the content.
+// programs. docs/run/personal-data.md describes the content.
 //
 // # Guarantees
 //

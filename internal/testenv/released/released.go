@@ -15,7 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-// Release is a row of the table in docs/upgrade.md.
+// Release is a row of the table in docs/run/upgrade.md.
 type Release struct{ Version, Commit string }
 
 // All lists the releases, oldest first.
@@ -42,7 +42,7 @@ func Selected(t testing.TB) (selected []Release) {
 	for version := range strings.SplitSeq(versions, ",") {
 		i := slices.IndexFunc(All, func(r Release) bool { return r.Version == version || r.Commit == version })
 		if i < 0 {
-			t.Fatalf("TEST_RELEASES: %q is not a release: docs/upgrade.md lists them", version)
+			t.Fatalf("TEST_RELEASES: %q is not a release: docs/run/upgrade.md lists them", version)
 		}
 		selected = append(selected, All[i])
 	}

@@ -112,7 +112,7 @@ const posts = 100;
 // fault says what is wrong with what a client heard and was told, by the room's
 // history. A post that two nodes took before they met, because the first died
 // before it answered, appears twice until they do; then the later one is taken
-// back (docs/cluster.md), of which the oldest client may learn by history alone.
+// back (docs/run/cluster.md), of which the oldest client may learn by history alone.
 function fault(page, acked, heard, takenBack) {
   const ids = new Map(page.map((m) => [m.body, m.id]));
   if (page.length !== posts || ids.size !== posts) return `${page.length} messages of ${ids.size} posts`;

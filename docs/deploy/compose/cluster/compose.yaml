@@ -1,4 +1,4 @@
-# Three nodes behind HAProxy on port 8080. See docs/deploy.md.
+# Three nodes behind HAProxy on port 8080. See docs/run/deploy.md.
 name: klatch-cluster
 
 x-hardened: &hardened
@@ -52,7 +52,7 @@ services:
       interval: 5s
       start_period: 60s
 
-  # Only for calls: see docs/calls.md.
+  # Only for calls: see docs/run/calls.md.
   livekit:
     <<: *hardened
     profiles: [calls]

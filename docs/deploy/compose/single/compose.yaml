@@ -1,4 +1,4 @@
-# One node on port 8080. See docs/deploy.md.
+# One node on port 8080. See docs/run/deploy.md.
 name: klatch
 
 services:
@@ -23,7 +23,7 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
 
-  # Only for calls: see docs/calls.md.
+  # Only for calls: see docs/run/calls.md.
   livekit:
     profiles: [calls]
     image: livekit/livekit-server:v1.13.4

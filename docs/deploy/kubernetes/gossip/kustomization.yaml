@@ -1,4 +1,4 @@
-# Three nodes with a volume each, which replicate among themselves. See docs/deploy.md.
+# Three nodes with a volume each, which replicate among themselves. See docs/run/deploy.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -10,7 +10,7 @@ import type { Finding } from "./call-test.ts";
 import { Glyph } from "./glyph.tsx";
 import { Heading, RowView, type Row } from "./list.tsx";
 
-const manual = "https://github.com/klatch-chat/klatch/blob/main/docs/calls.md";
+const manual = "https://github.com/klatch-chat/klatch/blob/main/docs/run/calls.md";
 const configCommand = "sudo klatch admin calls config --address IP --write /etc/klatch";
 const meetingFlag = "--meeting-url 'https://meet.example.org/{id}'";
 

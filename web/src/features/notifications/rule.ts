@@ -1,4 +1,4 @@
-// Who is notified of what. The server decides the same for pushed notifications (docs/notifications.md).
+// Who is notified of what. The server decides the same for pushed notifications (docs/build/notifications.md).
 
 import { isAside, type Message, type NotificationSettings } from "@klatch/client";
 import type { Chat } from "../../state/chat.ts";

@@ -1,4 +1,4 @@
-// Mounts the components of docs/widget.md.
+// Mounts the components of docs/build/widget.md.
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { createApp } from "vue";

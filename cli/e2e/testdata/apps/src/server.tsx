@@ -1,4 +1,4 @@
-// Renders the components of docs/apps.md on a server.
+// Renders the components of docs/build/apps.md on a server.
 import { renderToString } from "react-dom/server";
 import { chat, Chat } from "./chat.tsx";
 import { Inbox } from "./inbox.tsx";
