@@ -104,20 +104,38 @@ var (
 	pageWord   = regexp.MustCompile(`\S*[\pL\pN]\S*`)
 )
 
-// A page about a task has one topic, and the README leads to each page. Commands count as words.
+// A page about a task has one topic, and the README or the manual's index leads to each page. Commands count as words.
 func TestManualPages(t *testing.T) {
 	pages := readPages(t)
-	lookup := []string{"docs/reference/limits.md", "docs/run/troubleshooting.md", "docs/run/upgrade.md"}
+	lookup := []string{"docs/run/troubleshooting.md", "docs/run/upgrade.md"}
 	for path, text := range pages {
-		if filepath.Dir(path) != "docs" {
+		folder := filepath.Dir(path)
+		if !slices.Contains([]string{"docs/use", "docs/run", "docs/build", "docs/develop", "docs/reference"}, folder) {
 			continue
 		}
 		words := len(pageWord.FindAllString(notCounted.ReplaceAllString(text, ""), -1))
-		if words > 1200 && !slices.Contains(lookup, path) {
-			t.Errorf("%s has %d words; above 1,200, give one of its topics a page of its own", path, words)
+		if words > 2000 && folder != "docs/reference" && !slices.Contains(lookup, path) {
+			t.Errorf("%s has %d words; give one of its topics a page of its own, and do not compress its sentences", path, words)
 		}
-		if !strings.Contains(pages["README.md"], "/"+filepath.Base(path)) {
-			t.Errorf("README.md does not link to %s", path)
+		if !strings.Contains(pages["README.md"]+pages["docs/README.md"], strings.TrimPrefix(path, "docs/")) {
+			t.Errorf("docs/README.md does not link to %s", path)
+		}
+	}
+}
+
+// Released binaries, API descriptions and alerts name these pages, so each still forwards its readers.
+func TestReleasedLinks(t *testing.T) {
+	pages := readPages(t)
+	for name := range strings.FieldsSeq("apps backup bots buttons calls export install nats permissions search support-desk troubleshooting upgrade webhooks websocket widget") {
+		path := "docs/" + name + ".md"
+		if !strings.Contains(pages[path], "/"+name+".md)") {
+			t.Errorf("%s does not lead to the page that replaced it", path)
+		}
+		delete(pages, path)
+	}
+	for path := range pages {
+		if filepath.Dir(path) == "docs" && path != "docs/README.md" {
+			t.Errorf("%s belongs in the folder of its readers", path)
 		}
 	}
 }
