@@ -35,7 +35,7 @@ type alert struct {
 // readLateAlert returns the alert for the problem backup_late, with the threshold of docs/run/monitoring.md.
 func readLateAlert(t *testing.T) *alert {
 	m := regexp.MustCompile(`problem="backup_late"} == 1\s+for: (\w+)`).FindStringSubmatch(readDoc(t, "alerts.yml"))
-	if m == nil || !regexp.MustCompile("`backup_late` . it is three minutes behind").MatchString(readDoc(t, "run/monitoring.md")) {
+	if m == nil || !regexp.MustCompile("`backup_late` . the continuous backup is three minutes behind").MatchString(readDoc(t, "run/monitoring.md")) {
 		t.Fatal("the alert for backup_late, or its threshold, has changed")
 	}
 	lasts, err := time.ParseDuration(m[1])
