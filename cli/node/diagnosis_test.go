@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -217,11 +218,12 @@ func TestProblemsOfACertificate(t *testing.T) {
 	writePairUntil(t, c, 2, x.now.AddDate(0, 3, 0))
 	x.lacks("certificate_expiring", "certificate_invalid")
 
-	data := t.TempDir()
-	x = examine(t, data, values{"acme-domain": "chat.example.org", "acme-directory": x.public.URL()}) // which is no authority
-	x.begins("certificate_missing", "chat.example.org")
-	succeed(t, x.diagnosis.tls.acme.manager.Cache.Put(t.Context(), "chat.example.org", append(mustRead(t, c.TLSKey), mustRead(t, c.TLSCert)...)))
-	x.lacks("certificate_missing", "certificate_expiring")
-	x.now = x.now.AddDate(0, 3, -7)
-	x.begins("certificate_expiring", "until")
+	noAuthority := httptest.NewTLSServer(http.NotFoundHandler())
+	t.Cleanup(noAuthority.Close)
+	acme := examine(t, t.TempDir(), values{"acme-domain": "chat.example.org", "acme-directory": noAuthority.URL})
+	acme.begins("certificate_missing", "chat.example.org")
+	succeed(t, acme.diagnosis.tls.acme.manager.Cache.Put(t.Context(), "chat.example.org", append(mustRead(t, c.TLSKey), mustRead(t, c.TLSCert)...)))
+	acme.lacks("certificate_missing", "certificate_expiring")
+	acme.now = acme.now.AddDate(0, 3, -7)
+	acme.begins("certificate_expiring", "until")
 }
