@@ -36,13 +36,14 @@ type SocketIO struct {
 
 	sessions      atomic.Int64   // sessions of Engine.IO
 	droppedEvents rate.Sometimes // limits the log lines of Relay
+	emptyTargets  *targetLog
 }
 
 // SocketIO returns the handler for Socket.IO. It shares the limits, Admit and gate of h.
 // Close it before the engine.
 func (h *Handler) SocketIO(c SocketIOConfig) (*SocketIO, error) {
 	h.engine.AddOutlet(c.Sockets)
-	x := &SocketIO{handler: h, sockets: c.Sockets, droppedEvents: rate.Sometimes{Interval: 10 * time.Second}}
+	x := &SocketIO{handler: h, sockets: c.Sockets, droppedEvents: rate.Sometimes{Interval: 10 * time.Second}, emptyTargets: new(targetLog)}
 	var err error
 	x.server, err = socketio.New(socketio.Config{ConnectTimeout: h.config.HandshakeTimeout, Config: engineio.Config{
 		Sockets:      c.Sockets,

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socketio"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
@@ -45,6 +47,7 @@ func (x *SocketIO) Relay(c *socketio.Command) {
 			link.Send(frame)
 		}
 	})
+	x.emptyTargets.check((*core.Engine)(x.handler.engine), x.handler.config.Logger, time.Now(), slices.Concat(c.Rooms, c.Except))
 	if missed { // most events of a fleet are for rooms that klatch does not have
 		err = errors.Join(err, refusal)
 	}

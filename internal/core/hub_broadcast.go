@@ -3,6 +3,7 @@ package core
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -126,4 +127,36 @@ func (e *Engine) findTarget(ref string, trustedOnly bool) ([]ID, error) {
 		return nil, fmt.Errorf("the room %s was not named by an administrator: specify it by its key or ID", name)
 	}
 	return ids, nil
+}
+
+// TargetSeparators are what apps put between a word and an id in the name of a Socket.IO room, as in user:2.
+const TargetSeparators = ":-_/.#"
+
+// AdviseOnTarget returns how to spell an entry of an Audience that stands for nothing; "" for any other entry.
+func AdviseOnTarget(e *Engine, ref string) string {
+	if ids, err := e.findTarget(ref, false); len(ids) > 0 || err != nil {
+		return ""
+	}
+	word, id := "", ref
+	if i := strings.IndexAny(ref, TargetSeparators); i >= 0 {
+		word, id = strings.ToLower(ref[:i]), ref[i+1:]
+	}
+	// Users and rooms are often both numbered from 1, so the word decides if it can.
+	ofUser, ofRoom := strings.HasPrefix(word, "user"), strings.HasPrefix(word, "room") || word == "key"
+	var spellings []string
+	for _, text := range slices.Compact([]string{id, ref}) {
+		if _, err := e.store.User(UserOfSubject(text)); err == nil && !ofRoom {
+			spellings = append(spellings, subjectPrefix+text+" for the user")
+		}
+		if k, err := e.RoomOfKey(e.store, text); err == nil && k.State == KeyInUse && !ofUser {
+			spellings = append(spellings, KeyPrefix+text+" for the room")
+		}
+	}
+	switch {
+	case len(spellings) > 0:
+		return "write " + strings.Join(spellings, ", or ")
+	case ofUser:
+		return fmt.Sprintf("write sub:%.100s, if that is the sub of the user's tokens", id)
+	}
+	return "create a room with this key or, for a user, write sub: and the sub of their tokens"
 }
