@@ -25,6 +25,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/importer/mattermost"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/importer/slack"
+	"github.com/klatch-chat/klatch/internal/features/importer/tables"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
@@ -51,7 +52,10 @@ type chatExport struct {
 	read   func(context.Context, record.Sink) error
 }
 
-func openChatExport(name string) (*chatExport, error) {
+// tablesFormat is the format of an app's own chat. Its people sign in with tokens, so they need no mappings or links.
+const tablesFormat = "SQL"
+
+func openChatExport(name string, warnings io.Writer) (*chatExport, error) {
 	a, err := archive.Open(name)
 	if err != nil {
 		return nil, err
@@ -73,19 +77,31 @@ func openChatExport(name string) (*chatExport, error) {
 	if files := discord.Detect(a, a.File); files != nil {
 		return &chatExport{a, "Discord", func(ctx context.Context, s record.Sink) error { return discord.Read(ctx, a, files, s) }}, nil
 	}
+	if tables.Detect(a, a.File) {
+		if a.File != "" {
+			return nil, errors.Join(errors.New("this is one table of several: import the folder that has users, rooms, memberships and messages"), a.Close())
+		}
+		warn := func(text string) { fmt.Fprintf(warnings, "klatch: %s\n", text) }
+		return &chatExport{a, tablesFormat, func(ctx context.Context, s record.Sink) error { return tables.Read(ctx, a, s, warn) }}, nil
+	}
 	return nil, errors.Join(errors.New("this is not a klatch export, a Slack export (a zip or folder with channels.json), DiscordChatExporter's JSON or a Mattermost bulk export "+
-		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/run/export.md describes a format to convert others to"), a.Close())
+		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/run/import-tables.md describes how to import an app's own tables, and docs/run/export.md describes a format to convert others to"), a.Close())
 }
 
 // importChat brings the export of another chat into a running node.
 func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
-	source, err := openChatExport(name)
+	source, err := openChatExport(name, c.App.ErrWriter)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
 	if c.IsSet("files") {
 		return terminal.UsageErrorf(c, "--files is for exports of klatch: the files of a %s export belong in its zip or folder", source.format)
+	}
+	for _, flag := range []string{"people", "members", "links", "send-links"} {
+		if source.format == tablesFormat && c.IsSet(flag) {
+			return terminal.UsageErrorf(c, "the users of a SQL export sign in with your tokens, and each gets the account of their sub: leave out --%s", flag)
+		}
 	}
 	node := control.NewClient(c.String("data"), 0)
 	if runs, err := node.Runs(ctx); err != nil {
@@ -97,7 +113,10 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 		return undoChat(ctx, c, source, node.Import)
 	}
 	socketNode(node.Data, changeTimeout).warnOfOlderMembers(ctx, c.App.ErrWriter) // an import creates guests
-	table, err := readPeople(c)
+	table := new(peopleTable)
+	if source.format != tablesFormat {
+		table, err = readPeople(c)
+	}
 	if err != nil {
 		return err
 	}
@@ -135,9 +154,11 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 		return err
 	}
 	result := chatResult{Format: source.format, DryRun: to.DryRun, Report: &x.Report}
-	if to.DryRun {
+	switch {
+	case source.format == tablesFormat:
+	case to.DryRun:
 		result.People, err = table.write(x, accounts)
-	} else {
+	default:
 		err = result.deliverLinks(ctx, c, x.People(), accounts)
 	}
 	return errors.Join(result.print(c, table), err, result.failure())
@@ -150,10 +171,12 @@ func (r chatResult) failure() error {
 		switch p.Reason {
 		case importer.StaysPrivate:
 			ofRooms = append(ofRooms, fmt.Errorf("the history is imported, but --public has not opened %d of the rooms: they are already here as private rooms", p.Count))
-		case importer.PublicHere, importer.MergedHere, importer.OtherMembers, importer.RoomDeleted:
+		case importer.PublicHere, importer.MergedHere, importer.OtherMembers, importer.KeyOfOthers, importer.RoomDeleted:
 			if p.Kind == record.KindRoom {
 				ofRooms = append(ofRooms, fmt.Errorf("the history of %d of the rooms is not imported: each %s", p.Count, p.Reason))
 			}
+		case tables.BadValue:
+			ofExport = append(ofExport, fmt.Errorf("%d of the messages cannot be read, first at %s", p.Count, terminal.Printable(p.Examples[0])))
 		case slack.Unreadable:
 			ofExport = append(ofExport, fmt.Errorf("%d messages are in folders whose names cannot be read: use the zip as Slack made it, or rename the folders after their channels", p.Count))
 		case discord.ManyDeleted:
@@ -320,7 +343,9 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 	if r.printProblems(w); r.Closed > 0 {
 		fmt.Fprintf(w, "\n%d of the channels count as private unless --public names them, or their category or team. --public '*' names all. The flag opens only rooms that are not imported yet.\n", r.Closed)
 	}
-	r.printUnlinked(w)
+	if r.Format != tablesFormat {
+		r.printUnlinked(w)
+	}
 	switch {
 	case r.People != "":
 		fmt.Fprintf(w, "\nWrote %s. For people who have an account here, enter its username in the column \"account\". Then import with --people %[1]s\n", r.People)
@@ -356,7 +381,7 @@ func (r chatResult) printRooms(w io.Writer) {
 		if !room.New {
 			what = "goes into the existing room"
 		}
-		if room.Name != "" && room.Refusal == "" && (room.Merged || room.Name != room.From) {
+		if room.Name != "" && room.Refusal == "" && (room.Merged || room.Name != room.From && room.Key == "") {
 			fmt.Fprintf(w, "%s%s %s %s\n", gap, terminal.Printable(room.From), what, room.Name)
 			gap = ""
 		}
@@ -387,13 +412,21 @@ func (r chatResult) printProblems(w io.Writer) {
 			fmt.Fprintf(w, "  and %d more: --verbose lists them\n", more)
 		}
 		switch p.Reason {
+		case importer.StaysDisabled:
+			fmt.Fprintln(w, "  To enable one, run: klatch admin user enable NAME")
 		case importer.StaysEnabled:
 			fmt.Fprintln(w, "  To disable one, run: klatch admin user disable NAME")
 		case importer.StaysPrivate:
 			fmt.Fprintln(w, "  People may have written there in confidence. If nobody has written there, import with --undo, then again with --public.\n"+
 				"  Otherwise an owner can make the room public in its settings. To name one, run: klatch admin room role ROOM USER owner")
+		case importer.KeyOfOthers:
+			fmt.Fprintln(w, "  If it is another room, select another key. If it is the same, add one of its members here to the memberships.")
 		case importer.PublicHere, importer.MergedHere:
-			fmt.Fprintln(w, "  If it is meant to be public, name it with --public. To make it private, import with --undo, then again.")
+			if r.Format == tablesFormat {
+				fmt.Fprintln(w, "  If it is meant to be public, correct the column private. Otherwise make the room private here, check its members, and import again.")
+			} else {
+				fmt.Fprintln(w, "  If it is meant to be public, name it with --public. To make it private, import with --undo, then again.")
+			}
 		case importer.RoomDeleted:
 			if p.Kind == record.KindRoom {
 				fmt.Fprintln(w, "  To get a channel back, import with --undo, then again.")

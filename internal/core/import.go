@@ -72,3 +72,6 @@ func (e *Engine) HasImports() bool { return e.lacksImport(Position{}) }
 func (e *Engine) CheckReaction(emoji string) error {
 	return FirstError(checkEmoji(emoji), checkNewReaction(e.store, emoji))
 }
+
+// HasNeutralName reports whether an account has the username that it got for lack of another.
+func HasNeutralName(u User) bool { return isNeutral(u.ID, u.Username) }

@@ -37,8 +37,12 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func newSite(t *testing.T) *site {
-	n := enginetest.New(t, "", storage.Options{Memory: 16 << 20}).Start(core.Config{})
+func newSite(t *testing.T, changes ...func(*core.Config)) *site {
+	var config core.Config
+	for _, change := range changes {
+		change(&config)
+	}
+	n := enginetest.New(t, "", storage.Options{Memory: 16 << 20}).Start(config)
 	e, store := n.Engine, n.Storage
 	return &site{t: t, store: store, steps: -1, Server: &Server{
 		Engine: e, Store: store, Now: time.Now, MaxMessage: e.MaxMessage(), MaxUpload: 100,

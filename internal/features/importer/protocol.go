@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
@@ -27,6 +28,9 @@ const (
 	stepUndoFind = "undo-find-1"
 	stepUndoRoom = "undo-room-1"
 	stepUndoEnd  = "undo-end-1"
+
+	// withSubjects follows the name of a plan that has subjects and keys, which an older node would ignore.
+	withSubjects = "-subjects"
 )
 
 // Node sends one step to a Server, and returns the response.
@@ -40,6 +44,14 @@ type planRequest struct {
 	People         []record.Person
 	Rooms          []record.Room
 	Accounts       map[string]string // usernames that the operator has chosen, by the key of a person
+}
+
+// step returns the name under which a plan is sent.
+func (in planRequest) step(name string) string {
+	if slices.ContainsFunc(in.People, func(p record.Person) bool { return p.Subject != "" }) {
+		return name + withSubjects
+	}
+	return name
 }
 
 type plan struct {
@@ -66,6 +78,7 @@ type Account struct {
 	EmailTaken bool   // by another account
 
 	own, shared core.ID // see idsOfPerson
+	ofSubject   bool    // see server_subjects.go
 }
 
 // Room is where the messages of a room go.
@@ -85,6 +98,10 @@ type Room struct {
 	Owner    string    `json:"owner,omitempty"`    // who gets it although the export does not say so
 	Guests   bool      `json:"-"`                  // it is Merged, and has guests who are no members in the export
 	Former   []core.ID `json:"-"`                  // the rooms in which undos may have left some of its messages
+
+	Key       string   `json:"key,omitempty"` // record.Room.AppKey
+	KeyIsName bool     `json:"-"`             // of another room
+	Others    []string `json:"-"`             // it is Merged by its Key, and has these members whom the export does not list
 
 	own     core.ID // of an existing room: its ID unless it is Merged
 	partial bool    // of an existing room: record.Room.Partial

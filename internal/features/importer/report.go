@@ -92,8 +92,9 @@ const maxExamples = 3
 
 // Reasons for which the operator may have to act.
 const (
-	StaysEnabled = "is deactivated in the export, but their account is in use here and stays enabled"
-	StaysPrivate = "is already here as a private room, and stays private"
+	StaysEnabled  = "is deactivated in the export, but their account is in use here and stays enabled"
+	StaysDisabled = "is not disabled in the export, but an earlier import has disabled their account"
+	StaysPrivate  = "is already here as a private room, and stays private"
 )
 
 func (r *Report) count(kind record.Kind) *Count {
@@ -158,6 +159,8 @@ func (r *Report) noteRoom(source record.Room, room Room) {
 		r.note(source.Place, record.KindRoom, StaysPrivate, room.Name)
 	case isOpened(source):
 		r.Opened = append(r.Opened, Opened{source.ID, pathOf(source.Team, source.Category, source.Name), room.Name})
+	case room.Key != "" && room.Refusal == "" && room.Private && source.Access == record.Public:
+		r.note(source.Place, record.KindRoom, "is public in the export, but the room of its key is private here and stays so", room.Key)
 	case source.Doubt != "" && (room.New || room.Refusal == PublicHere):
 		if r.Closed++; room.New {
 			r.note(source.Place, record.KindRoom, source.Doubt, channelLabel(source))
@@ -165,6 +168,9 @@ func (r *Report) noteRoom(source record.Room, room Room) {
 	}
 	if room.New && source.Access == record.Private && len(source.Members) == 0 {
 		r.note(source.Place, record.KindRoom, "is private and lists no members: nobody can read it until you add some", source.Name)
+	}
+	if room.KeyIsName {
+		r.note(source.Place, record.KindRoom, "has the name of another room as its key, so clients must write key: before it", room.Key)
 	}
 	if room.Unsorted {
 		r.note(source.Place, record.KindRoom, "gets no category, because the server has too many", source.Name)
@@ -178,6 +184,9 @@ func (r *Report) noteMembers(source record.Room, room Room) {
 	}
 	if room.New && room.Private && len(room.Former) > 0 {
 		r.note(source.Place, record.KindRoom, "gets a new private room, because the one from before the undo has other readers or an open invitation", source.Name)
+	}
+	if len(room.Others) > 0 {
+		r.note(source.Place, record.KindRoom, "goes into the existing room of its key, whose other members can read it", room.Key+": "+strings.Join(room.Others, ", "))
 	}
 	if room.Guests {
 		r.note(source.Place, record.KindRoom, "goes into an existing room, whose guests can read it", source.Name)

@@ -96,7 +96,7 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 	if err := r.confirm(ctx, in); err != nil {
 		return err
 	}
-	if r.plan, err = call[plan](ctx, r.Node, stepPlan, in); err != nil {
+	if r.plan, err = call[plan](ctx, r.Node, in.step(stepPlan), in); err != nil {
 		return err
 	}
 	r.Report.Mappings = mappings(in.People, r.plan)
@@ -124,7 +124,7 @@ func (r *runner) confirm(ctx context.Context, in planRequest) error {
 		return nil
 	}
 	in.DryRun = true
-	p, err := call[plan](ctx, r.Node, stepPlan, in)
+	p, err := call[plan](ctx, r.Node, in.step(stepPlan), in)
 	if err != nil {
 		return err
 	}

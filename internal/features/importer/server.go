@@ -77,7 +77,7 @@ var begun = core.RecordType[bool]{Name: "import.begun", Owner: lifecycle.Server}
 // Feature declares the records of imports. Their operations are on the control socket.
 var Feature = feature.Feature{
 	Summary: "imports from other chats",
-	Records: lifecycle.List(deactivated, manifests, spared, targets, membersAsOf, guestsAsOf, lastSeen, cleared, replaced, addedEmoji, begun, namedAfterOwner, erasedNames),
+	Records: lifecycle.List(deactivated, manifests, spared, targets, keyedRooms, membersAsOf, guestsAsOf, lastSeen, cleared, replaced, addedEmoji, begun, namedAfterOwner, erasedNames),
 	Start:   startMigration,
 }
 
@@ -134,7 +134,7 @@ var (
 // Serve carries out one step of a Node, and returns the response.
 func (s *Server) Serve(ctx context.Context, step string, query url.Values, body io.Reader) ([]byte, error) {
 	switch step {
-	case stepPlan:
+	case stepPlan, stepPlan + withSubjects:
 		return serve(ctx, s, body, s.plan)
 	case stepEmoji:
 		return serve(ctx, s, body, s.addEmoji)
@@ -142,7 +142,7 @@ func (s *Server) Serve(ctx context.Context, step string, query url.Values, body 
 		return serve(ctx, s, body, s.addBatch)
 	case stepFinish:
 		return serve(ctx, s, body, s.finish)
-	case stepUndo:
+	case stepUndo, stepUndo + withSubjects:
 		return serve(ctx, s, body, s.beginUndo)
 	case stepUndoFind:
 		return serve(ctx, s, body, undoing(s, (*undo).find))

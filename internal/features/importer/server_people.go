@@ -17,6 +17,9 @@ import (
 
 // person decides about a person. chosen is the username that the operator has given them, if any.
 func (p *planner) person(person record.Person, chosen string) (Account, error) {
+	if person.Subject != "" {
+		return p.subjectAccount(person)
+	}
 	own, shared, err := p.idsOfPerson(person)
 	if err != nil {
 		return Account{}, err
@@ -109,24 +112,36 @@ func wantedName(person record.Person) string {
 	return cmp.Or(slug(localName(person)), slug(person.Name), "user")
 }
 
-func (p *planner) newAccount(id core.ID, person record.Person) (a Account, err error) {
+func displayName(person record.Person) string {
+	return oneLine(cmp.Or(person.Name, localName(person)), maxTitle)
+}
+
+// nameAccount chooses a username that no other account has.
+func (p *planner) nameAccount(a *Account, person record.Person) (err error) {
 	wanted := wantedName(person)
-	a = Account{ID: id, New: true, Unclaimed: !person.Bot && !person.Disabled}
-	a.Username, err = freeName(wanted, id, p.usernames, func(name string) (bool, error) {
-		_, err := p.Store.UserNamed(name)
+	a.Username, err = freeName(wanted, a.ID, p.usernames, func(name string) (bool, error) {
+		holder, err := p.Store.UserNamed(name)
+		if err == nil && holder == a.ID {
+			return true, nil
+		}
 		if err == nil && name == wanted {
 			a.Suggestion = name
 		}
 		return err != nil && name != "channel" && core.CheckUsername(name) == nil, ignoreNotFound(err)
 	})
-	display := oneLine(cmp.Or(person.Name, localName(person)), maxTitle)
+	return err
+}
+
+func (p *planner) newAccount(id core.ID, person record.Person) (a Account, err error) {
+	a = Account{ID: id, New: true, Unclaimed: !person.Bot && !person.Disabled}
+	err = p.nameAccount(&a, person)
 	// These come first, so that no interruption leaves a full member.
 	if person.Guest || person.Outsider {
 		p.makeGuest(id, person.Disabled)
 	} else if person.Disabled {
 		p.emit(core.KindAccountSet, core.ID{}, id, &core.AccountSet{Disabled: new(true)})
 	}
-	p.emit(core.KindUserCreated, core.ID{}, id, &core.UserCreated{Username: a.Username, DisplayName: display, Bot: person.Bot})
+	p.emit(core.KindUserCreated, core.ID{}, id, &core.UserCreated{Username: a.Username, DisplayName: displayName(person), Bot: person.Bot})
 	return a, err
 }
 
@@ -166,7 +181,8 @@ func (p *planner) restrict(a Account, person record.Person) (string, error) {
 // deactivated is the record of an account that an import has disabled. If it is enabled, an administrator has decided that.
 var deactivated = core.RecordType[bool]{Name: "import.deactivated", Owner: lifecycle.User}
 
-// deactivate disables the unclaimed account of a person who has been deactivated since an earlier export.
+// deactivate disables the unclaimed account, or that of the subject, of a person who has been deactivated
+// since an earlier export.
 func (p *planner) deactivate(a *Account, person record.Person) error {
 	if !person.Disabled || person.Outsider || person.Bot {
 		return nil
@@ -177,11 +193,14 @@ func (p *planner) deactivate(a *Account, person record.Person) error {
 		if err := errors.Join(err1, err2); err != nil || here.Disabled {
 			return err
 		}
-		if !a.Unclaimed || decided || here.Admin() {
+		if !a.Unclaimed && !a.ofSubject || decided || here.Admin() {
 			a.Inactive = StaysEnabled
 			return nil
 		}
 		a.Unclaimed, a.Inactive = false, "is deactivated in the export, so their unclaimed account is disabled"
+		if a.ofSubject {
+			a.Inactive = "is disabled in the export, and now here too"
+		}
 		p.emit(core.KindAccountSet, core.ID{}, a.ID, &core.AccountSet{Disabled: new(true)})
 	}
 	p.emit(core.KindRecordSet, core.ID{}, a.ID, &core.RecordSet{Type: deactivated.Name, Value: "true"})

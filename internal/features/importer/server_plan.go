@@ -160,7 +160,7 @@ func (p *planner) placeRooms(list []record.Room) (err error) {
 	}
 	for i, r := range list {
 		room, err := p.room(r, destinations[i].own, destinations[i].id)
-		if err := core.FirstError(err, p.endRepair(r.Key, &room)); err != nil {
+		if err := core.FirstError(err, p.attachKey(r, room), p.endRepair(r.Key, &room)); err != nil {
 			return err
 		}
 		p.Rooms[r.Key] = room
@@ -189,7 +189,7 @@ func (p *planner) room(r record.Room, derived, id core.ID) (Room, error) {
 			r.Name, r.Title = "notes", "Notes"
 		}
 	}
-	if name := core.NormalName(r.Name); !exists && r.Access == record.Public && !p.roomNames[name] {
+	if name := core.NormalName(r.Name); !exists && r.Access == record.Public && r.AppKey == "" && !p.roomNames[name] {
 		if public, err := p.publicRoom(name); err != nil {
 			return Room{}, err
 		} else if !public.IsZero() && !p.taken[public] {
@@ -228,6 +228,7 @@ const (
 	PublicHere   = "is private in the export, but public here"
 	MergedHere   = "is private in the export, but went into an existing room while it was public"
 	OtherMembers = "has no member in common with the one imported before"
+	KeyOfOthers  = "has the key of a private room here, but none of its members"
 	noMessages   = "is a conversation without messages"
 )
 
@@ -271,7 +272,7 @@ func (p *planner) publicRoom(name string) (core.ID, error) {
 
 func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account) (Room, error) {
 	here, err := p.Store.Room(id)
-	room := Room{ID: id, From: r.Name, Name: here.Name, Private: here.Private, Merged: id != own, own: own, partial: r.Partial}
+	room := Room{ID: id, Key: r.AppKey, From: r.Name, Name: here.Name, Private: here.Private, Merged: id != own, own: own, partial: r.Partial}
 	if errors.Is(err, core.ErrNotFound) {
 		room.Refusal = RoomDeleted
 		return room, nil
@@ -284,8 +285,9 @@ func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account
 		return room, err
 	}
 	wasPrivate := here.Private && dated
-	private := r.Access != record.Public || isOpened(r) && wasPrivate
-	if room.Closed = private && !wasPrivate && p.isCleared(r.Key, id); room.Closed && !here.Private {
+	keptPrivate := r.AppKey != "" && (wasPrivate || here.Private && room.Merged) // a token creates every room as private
+	private := r.Access != record.Public || isOpened(r) && wasPrivate || keptPrivate
+	if room.Closed = private && !wasPrivate && !keptPrivate && p.isCleared(r.Key, id); room.Closed && !here.Private {
 		room.Private, p.closing = true, append(p.closing, id)
 	}
 	list, err := p.newRoster(&room, r, members)
@@ -293,12 +295,20 @@ func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account
 	case err != nil:
 	case private && !room.Private:
 		room.Refusal = PublicHere
-	case private && room.Merged:
+	case private && room.Merged && r.AppKey == "":
 		room.Refusal = MergedHere
 	case private && here.Members > 0 && len(members) > 0 && !list.known && !r.Partial && !room.Closed && asOf != membersUndone:
 		room.Refusal = OtherMembers // Mattermost has only names for rooms
+		if room.Merged {
+			room.Refusal = KeyOfOthers
+		}
 	case private:
 		err = list.followPrivate(asOf)
+		for _, m := range list.present {
+			if room.Merged && len(room.Others) < maxKept && !hasAccount(list.listed, m.ID) {
+				room.Others = append(room.Others, m.Username)
+			}
+		}
 	case !here.Private: // else it was imported as private, or its owners have closed it since
 		err = list.followPublic()
 	}
@@ -306,11 +316,15 @@ func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account
 }
 
 func (p *planner) newRoom(id core.ID, r record.Room, members []Account) (room Room, err error) {
-	room = Room{ID: id, From: r.Name, Private: r.Access != record.Public, New: true}
-	room.Name, err = freeName(cmp.Or(slug(r.Name), slug(r.Title), "room"), id, p.roomNames, func(name string) (bool, error) {
-		ids, err := p.Store.RoomsNamed(name)
-		return len(ids) == 0 && core.CheckRoomName(name) == nil, ignoreNotFound(err)
-	})
+	room = Room{ID: id, Key: r.AppKey, From: r.Name, Private: r.Access != record.Public, New: true}
+	if r.AppKey != "" {
+		room.Name, room.KeyIsName, err = p.nameOfKeyed(r.AppKey, id)
+	} else {
+		room.Name, err = freeName(cmp.Or(slug(r.Name), slug(r.Title), "room"), id, p.roomNames, func(name string) (bool, error) {
+			ids, err := p.Store.RoomsNamed(name)
+			return len(ids) == 0 && core.CheckRoomName(name) == nil, ignoreNotFound(err)
+		})
+	}
 	p.emit(core.KindRoomCreated, id, core.ID{}, &core.RoomCreated{Name: room.Name, Topic: oneLine(r.Topic, maxTopic), Private: room.Private})
 	if title := oneLine(cmp.Or(r.Title, r.Name), maxTitle); title != "" && title != room.Name {
 		p.emit(core.KindRoomDetails, id, core.ID{}, &core.RoomDetails{Title: &title})

@@ -56,6 +56,9 @@ type destination struct {
 
 // destinationOf returns where earlier imports have put a room, unless that must be replaced.
 func (p *planner) destinationOf(r record.Room) (d destination, err error) {
+	if r.AppKey != "" {
+		return p.keyedDestination(r)
+	}
 	if d.own, err = p.ownID("imported room", r.Key); err != nil {
 		return d, err
 	}

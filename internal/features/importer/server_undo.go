@@ -326,6 +326,14 @@ func (u *undo) end(ctx context.Context, in undoRequest) (Undone, error) {
 	if err := u.removeAccounts(ctx); err != nil {
 		return Undone{}, err
 	}
+	if err := u.spareSubjects(); err != nil {
+		return Undone{}, err
+	}
+	for _, planned := range u.plan.Rooms {
+		if err := u.removeKeyedMembers(planned); err != nil {
+			return Undone{}, err
+		}
+	}
 	if err := u.removeEmoji(ctx, in.Emoji); err != nil {
 		return Undone{}, err
 	}

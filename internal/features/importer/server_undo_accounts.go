@@ -49,7 +49,7 @@ type storedReaction struct {
 func (u *undo) removeAccounts(ctx context.Context) error {
 	created := map[core.ID][]storedReaction{} // with their reactions to messages that stay
 	for _, a := range u.plan.People {
-		if !a.New && !a.Deleted && a.ID == a.own {
+		if !a.New && !a.Deleted && a.ID == a.own && !a.ofSubject {
 			created[a.ID] = nil
 		}
 		if !a.shared.IsZero() {

@@ -44,7 +44,7 @@ func (s scratch) close() error {
 	return os.Remove(s.Name())
 }
 
-// spool sorts messages by time, on disk. It keeps the order of those with the same time.
+// spool sorts messages by time, on disk. It keeps the order of those that compare equal.
 type spool struct {
 	file     scratch
 	runBytes int // how much it sorts in memory
@@ -90,8 +90,12 @@ func (s *spool) await() (err error) {
 
 func (s *spool) close() error { return errors.Join(s.await(), s.file.close()) }
 
+func compareMessages(a, b *record.Message) int {
+	return cmp.Or(a.Time.Compare(b.Time), cmp.Compare(a.Order, b.Order))
+}
+
 func (s *spool) write(run []*record.Message) error {
-	slices.SortStableFunc(run, func(a, b *record.Message) int { return a.Time.Compare(b.Time) })
+	slices.SortStableFunc(run, compareMessages)
 	w := bufio.NewWriterSize(s.file, 256<<10)
 	encoder := gob.NewEncoder(w)
 	for _, m := range run {
@@ -161,7 +165,7 @@ func (h runHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
 func (h *runHeap) Push(r any)   { *h = append(*h, r.(*sortedRun)) }
 
 func (h runHeap) Less(i, j int) bool {
-	return cmp.Or(h[i].head.Time.Compare(h[j].head.Time), h[i].number-h[j].number) < 0
+	return cmp.Or(compareMessages(h[i].head, h[j].head), h[i].number-h[j].number) < 0
 }
 
 func (h *runHeap) Pop() any {

@@ -64,6 +64,8 @@ type Person struct {
 	// Shared is the Identity of the bot that has posted under this and other names, if any. Earlier versions
 	// gave them all one account.
 	Shared string
+	// Subject is the sub claim of the tokens with which they sign in, if an app's backend signs them in.
+	Subject string
 
 	Username, Name, Email string // as in the export; each may be empty
 	Bot, Disabled         bool
@@ -87,6 +89,8 @@ type Room struct {
 	Place Place
 	// Key is the same in later exports. Rooms with one key are merged.
 	Key string
+	// AppKey is the key by which an app's backend and tokens name the room, if any. A Direct room has none.
+	AppKey string
 
 	Name, Title, Topic string // as in the export, of any length and script; Title may be empty
 	Access             Access
@@ -139,6 +143,7 @@ type Message struct {
 	Place Place
 	Ref
 	Room, Author string // keys
+	Order        int64  // sorts messages with the same time
 	// Text is klatch's Markdown, of any length, with Mention for people. It may be empty if there are files.
 	Text      string
 	Parent    Ref  // the first message of its thread; zero if it is no reply

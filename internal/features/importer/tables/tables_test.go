@@ -1,0 +1,190 @@
+package tables
+
+import (
+	"bytes"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"golang.org/x/text/encoding/unicode"
+
+	"github.com/klatch-chat/klatch/internal/features/importer/record"
+)
+
+// result implements record.Sink.
+type result struct {
+	people   []record.Person
+	rooms    []record.Room
+	messages []record.Message
+	said     string // skips, warnings and the error
+}
+
+func (r *result) Person(p record.Person) error   { r.people = append(r.people, p); return nil }
+func (r *result) Room(room record.Room) error    { r.rooms = append(r.rooms, room); return nil }
+func (r *result) Message(m record.Message) error { r.messages = append(r.messages, m); return nil }
+func (r *result) Emoji(record.Emoji) error       { return nil }
+
+func (r *result) Skip(at record.Place, _ record.Kind, reason, detail string) error {
+	r.said += fmt.Sprintf("skip %s: %s (%s)\n", at, detail, reason)
+	return nil
+}
+
+const header = "id,room_id,user_id,body,created_at\n"
+
+// readWith reads a small export in which one table is replaced.
+func readWith(t *testing.T, name, text string) *result {
+	files := fstest.MapFS{name: {Data: []byte(text)}}
+	for table, text := range map[string]string{"users": "id,username\n1,ada", "rooms": "id\n7", "memberships": "room_id,user_id\n7,1", "messages": header + "1,7,1,hi,1600000000"} {
+		if !strings.HasPrefix(name, table) {
+			files[table+".csv"] = &fstest.MapFile{Data: []byte(text)}
+		}
+	}
+	r := new(result)
+	if err := Read(t.Context(), files, r, func(text string) { r.said += "warn " + text + "\n" }); err != nil {
+		r.said += "stop " + err.Error()
+	}
+	return r
+}
+
+var faults = [][3]string{
+	{"users.csv", "", "stop users.csv or users.jsonl is missing"},
+	{"Users.jsonl", "{}", "stop there are both Users.jsonl and users.csv"},
+	{"users.csv", "1,ada", `stop users.csv:1: column "1" is unknown`},
+	{"users.csv", "id\n1", "stop users.csv:1: column username is missing"},
+	{"users.csv", "id,ID,username", "stop users.csv:1: column id is there twice"},
+	{"users.csv", "id\tusername\n1\tada", "stop users.csv:1: the columns are not separated by commas"},
+	{"users.csv", "id,username,sub\n1,ada,x\n2,eve,x", `stop users.csv:3: column sub: "x" is also in line 2`},
+	{"users.csv", "id,username,sub\n1,ada,x\n1,eve,y", `stop users.csv:3: column id: "1" is also in line 2`},
+	{"users.csv", "id,username,sub\n1,ada,", "stop users.csv:2: column sub: it is empty"},
+	{"users.csv", "id,username\nada ,eve", `stop users.csv:2: column id: "ada " has spaces`},
+	{"users.csv", "id,username\n1.23E+17,ada", `stop users.csv:2: column id: "1.23E+17" is a floating`},
+	{"users.csv", "id,username\n1,Ren\xe9", "stop users.csv:2: column username: the text is not UTF-8"},
+	{"users.jsonl", "{\"id\":1,\"username\":\"Ren\xe9\"}", "stop users.jsonl:1: column username: the text is not UTF-8"},
+	{"users.jsonl", `{"id":1,"username":"a","sub":"x"}` + "\n" + `{"id":2,"username":"b"}`, "stop users.jsonl:2: column sub is only in some rows"},
+	{"rooms.csv", "id,key\n7,tea\n8,tea", `stop rooms.csv:3: column key: "tea" is also in line 2`},
+	{"rooms.csv", "id,key\n7,a\n7,b", `stop rooms.csv:3: column id: "7" is also in line 2`},
+	{"rooms.csv", "id,key\n7,sub:1", `stop rooms.csv:2: column key: "sub:1" begins with a prefix`},
+	{"rooms.csv", "id,private\n7,secret", `stop rooms.csv:2: column private: "secret" is neither`},
+	{"rooms.jsonl", `{"id":{"n":7}}`, "stop rooms.jsonl:1: column id: it is a JSON object"},
+	{"rooms.jsonl", `{"id":7,"title":"a \\"b\\""}`, "stop rooms.jsonl:1: the backslashes are doubled"},
+	{"rooms.jsonl", `{"id":7,"topic":"a\\nb"}`, "warn rooms.jsonl:1: all backslashes"},
+	{"rooms.jsonl", "{\"id\":7}\n(1 row)", "stop rooms.jsonl:2: the line is not a JSON object"},
+	{"rooms.json", `[{"id":7},`, "stop rooms.json:1: the list does not end"},
+	{"memberships.csv", "room_id,user_id,role\n7,1,banned", `stop memberships.csv:2: column role: "banned" is not a role`},
+	{"memberships.csv", "room_id,user_id\n8,1", "skip memberships.csv:2: 8"},
+	{"messages.csv", header + "1,7,1,\"a\nb\",1600000000\n2,7,1,\"cut\nshort", "stop messages.csv:4: column body: a quotation mark"},
+	{"messages.csv", header + "1,7,1,a,b,1600000000", "stop messages.csv:2: the header has 5 columns, and this row has 6"},
+	{"messages.csv", header + "1,7,1,hi,", "skip messages.csv:2: column created_at"},
+	{"messages.csv", header + "1,8,1,hi,1600000000", "skip messages.csv:2: 8"},
+	{"messages.csv", header + "1,7,1,hi,2024-05-17 09:30:00", "warn messages.csv:2: column created_at: times without a zone"},
+	{"messages.csv", "reply_to," + header + "1,2,7,1,hi,1600000000", "stop messages.csv:2: column reply_to: it needs"},
+}
+
+func TestFaults(t *testing.T) {
+	t.Parallel()
+	endless := [3]string{"messages.csv", header + `1,7,1,"` + strings.Repeat("some text\n", maxRow/9), "stop messages.csv:2: a row is larger"}
+	for _, c := range append([][3]string{endless}, faults...) {
+		if got := readWith(t, c[0], c[1]).said; !strings.HasPrefix(got, c[2]) {
+			t.Errorf("%.80q: %s, want %s", c[1], got, c[2])
+		}
+	}
+}
+
+func TestOnlyFalseIsPublic(t *testing.T) {
+	t.Parallel()
+	for columns, want := range map[string]record.Access{
+		``: record.Private, `,"private":null`: record.Private, `,"private":""`: record.Private, `,"private":"\\N"`: record.Private, `,"private":"t"`: record.Private,
+		`,"private":false`: record.Public, `,"private":0`: record.Public, `,"private":"f"`: record.Public, `,"private":0,"direct":1`: record.Direct,
+	} {
+		if r := readWith(t, "rooms.jsonl", `{"id":7`+columns+"}"); len(r.rooms) != 1 || r.rooms[0].Access != want {
+			t.Errorf("%s: %+v", columns, r)
+		}
+	}
+}
+
+func TestTimes(t *testing.T) {
+	t.Parallel()
+	want := time.Date(2024, 5, 17, 9, 30, 0, 120e6, time.UTC)
+	for _, text := range []string{
+		"2024-05-17 11:30:00.12+02", "2024-05-17T15:00:00.12+05:30", "2024-05-17 09:30:00.120 +00:00", "2024-05-17 04:30:00.12 -0500", "2024-05-17 09:30:00.120000",
+		"2024-05-17T09:30:00.120Z", "2024-05-17 09:30:00.12 UTC", "1715938200.120000", "1715938200120", "1715938200120.0", "1715938200120000", "1715938200120000000",
+	} {
+		if got, _, ok := parseTime(text); !ok || !got.Equal(want) {
+			t.Errorf("%s: %v, %t", text, got, ok)
+		}
+	}
+	for _, text := range []string{"", "0", "infinity", "0000-00-00 00:00:00", "2024-05-17", "20240517", "20240517093000", "2460447.89583", "05/06/2024 09:30", "2024-05-17 09:30:00 CST", "1.7159382e+12"} {
+		if got, _, ok := parseTime(text); ok {
+			t.Errorf("%s is read as %v", text, got)
+		}
+	}
+}
+
+func TestRepliesAndMissingAuthors(t *testing.T) {
+	t.Parallel()
+	r := readWith(t, "messages.csv", "replyTo,replyToCreatedAt,"+header+"1,1600000000000,2,7,,yes,1600000001\nNULL,NULL,1,7,,tea?,1600000000")
+	if len(r.messages) != 2 || r.messages[0].Parent != r.messages[1].Ref || len(r.people) != 2 || !r.people[1].Disabled || r.people[1].Subject != "" {
+		t.Errorf("%+v", r)
+	}
+}
+
+// Random texts and 63-bit ids arrive unchanged in every form of a file.
+func TestRoundTrip(t *testing.T) {
+	t.Parallel()
+	pieces := []string{`"`, ",", ";", "\n", "\t", " ", `\`, `\N`, "NULL", "null", "007", "é", "🎉", "]", "@ada", "*", "=1+1"}
+	for seed := range uint64(100) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		rows, lines := [][]string{messages.required}, []string{}
+		for range 20 {
+			id, body := rng.Int64(), ""
+			for range rng.IntN(6) {
+				body += pieces[rng.IntN(len(pieces))]
+			}
+			line, _ := json.Marshal(map[string]any{"id": id, "roomId": 7, "USER_ID": "1", "body": body, "created_at": 1600000000})
+			rows, lines = append(rows, []string{fmt.Sprint(id), "7", "1", body, "1600000000"}), append(lines, string(line))
+		}
+		var table bytes.Buffer
+		w := csv.NewWriter(&table)
+		w.UseCRLF, w.Comma = rng.IntN(2) == 0, rune(",;"[rng.IntN(2)])
+		if err := w.WriteAll(rows); err != nil {
+			t.Fatal(err)
+		}
+		for name, text := range map[string]string{"messages.csv": table.String(), "messages.jsonl": strings.Join(lines, "\r\n"), "messages.json": "[" + strings.Join(lines, ",\n") + "]\n"} {
+			wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
+			r := readWith(t, name, []string{text, "\uFEFF" + text, wide}[seed%3])
+			if len(r.messages) != len(lines) {
+				t.Fatalf("seed %d, %s: %d messages: %s", seed, name, len(r.messages), r.said)
+			}
+			for i, m := range r.messages {
+				if want := rows[i+1]; m.Key != want[0] || m.Text != want[3] {
+					t.Fatalf("seed %d, %s: %+v, want %q", seed, name, m, want)
+				}
+			}
+		}
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	for i, c := range faults {
+		f.Add(uint8(i), c[1])
+	}
+	f.Fuzz(func(t *testing.T, file uint8, text string) {
+		r, seen := readWith(t, faults[int(file)%len(faults)][0], text), map[string]bool{}
+		for _, p := range r.people {
+			if seen[p.Subject] || p.Subject == "" && !p.Disabled {
+				t.Fatalf("%+v has no subject of its own", p)
+			}
+			seen[p.Subject] = true
+		}
+		for _, m := range r.messages {
+			if m.Key == "" || m.Author == "" || m.Time.Year() < 1980 {
+				t.Fatalf("%+v is incomplete", m)
+			}
+		}
+	})
+}
