@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { parseBlocks } from "../../src/markdown/blocks.ts";
 import { markdown, plain } from "../../src/markdown/markdown.ts";
 import type { Block, Inline } from "../../src/markdown/tree.ts";
+import { cpuTime } from "../cpu-time.ts";
 
 /** A tree in brackets, for reading. */
 const show = (body: string): string => parseBlocks(body).map(block).join("|");
@@ -247,11 +248,9 @@ test("random blocks keep their words", () => {
 
 test.each(["|", "||a ", "tel:1", "|a|\n|-|\n", "a|b\n-|-|-\n", "|`", "|<br", "\n", "  \n", "- ```\n", "- a\n\n", "  ```\n", "# a\n", "---\n", "- [x] "])("128 KiB of %j take linear time", (unit) => {
   for (const start of ["- a\n", "|a|\n|-|\n"]) {
-    const begun = performance.now();
-    parseBlocks(start + unit.repeat(2 ** 17 / unit.length));
-    expect(performance.now() - begun).toBeLessThan(10_000); // far above linear time, also on a busy machine
+    expect(cpuTime(() => parseBlocks(start + unit.repeat(2 ** 17 / unit.length)))).toBeLessThan(10_000); // far above linear time
   }
-}, 30_000);
+}, 0);
 
 test("depth is bounded, and what is deeper is text", () => {
   const depth = (b: Block): number => (b.kind === "quote" ? 1 + Math.max(0, ...b.children.map(depth)) : 0);
@@ -281,11 +280,7 @@ test.each([
 ] as [string, number][])("16 KiB of %j takes less than 20 ms", (unit) => {
   const body = unit.repeat(Math.ceil(16384 / unit.length)).slice(0, 16384);
   parseBlocks(body); // warm
-  const times = [0, 1, 2, 3, 4].map(() => {
-    const start = performance.now();
-    parseBlocks(body);
-    return performance.now() - start;
-  });
+  const times = [0, 1, 2, 3, 4].map(() => cpuTime(() => parseBlocks(body)));
   expect(Math.min(...times)).toBeLessThan(500);
 });
 

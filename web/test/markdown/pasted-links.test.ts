@@ -1,8 +1,11 @@
 // @vitest-environment happy-dom
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { oneLine } from "../../src/markdown/markdown.ts";
 import { pasteLinks, withLinks } from "../../src/markdown/pasted-links.ts";
+import { cpuTime } from "../cpu-time.ts";
 import { seeded } from "../random.ts";
+
+vi.setConfig({ testTimeout: 0 }); // these tests wait for nothing, so a timeout would only measure the machine's load
 
 const url = "https://example.org/plan";
 const a = (label: string, href = url): string => `<a href="${href}">${label}</a>`;
@@ -100,7 +103,6 @@ test("broken HTML changes no text", () => {
 });
 
 test.each(["<", "<a ", '<a b="', "<a b=' >", "<!--", "<style>", "&", "= ", a("x"), "<a"])("a megabyte of %j takes linear time", (unit) => {
-  const begun = performance.now();
-  withLinks("x ".repeat(8000), `<a ${unit.repeat(2 ** 20 / unit.length)}`);
-  expect(performance.now() - begun).toBeLessThan(10_000); // far above linear time, also on a busy machine
-}, 30_000);
+  const html = `<a ${unit.repeat(2 ** 20 / unit.length)}`;
+  expect(cpuTime(() => withLinks("x ".repeat(8000), html))).toBeLessThan(10_000); // quadratic time would be minutes
+});
