@@ -4,10 +4,12 @@
 // the last. Appends are not durable, so the writer keeps the whole text: it sends that again after a reconnect or the
 // error "ahead", and with the finish.
 
+import { untracked } from "@preact/signals-core";
 import type { ClientCore } from "./client-core.ts";
 import type { Part } from "./part.ts";
 import { hasCode, isTemporary, retryAfter, ServerError } from "./protocol/errors.ts";
 import type { Message, StreamEnd } from "./protocol/types.ts";
+import { isKey } from "./room-keys.ts";
 import { packButtons, type Button } from "./state/buttons.ts";
 import { Deferred } from "./sync/deferred.ts";
 import { byteLength, newNonce } from "./sync/outbox.ts";
@@ -33,25 +35,29 @@ const starts = new WeakSet<Promise<Message>>();
 
 const maxAborted = 1000;
 
-/** The writers that have given up, by nonce. Their connection is still open, so the server lets a new attempt continue only under their name. */
+/** The writers that have given up, the latest first. Their connection is still open, so the server lets a new attempt continue only under their name. */
 class AbortedWriters implements Part {
-  private readonly names = new Map<string, string>();
+  private writers: { room: string; nonce: string; name: string }[] = [];
 
-  add(nonce: string, name: string): void {
-    this.names.set(nonce, name);
-    if (this.names.size > maxAborted) this.take(this.names.keys().next().value!);
+  constructor(private readonly core: ClientCore) {}
+
+  add(room: string, nonce: string, name: string): void {
+    if (this.writers.unshift({ room, nonce, name }) > maxAborted) this.writers.pop();
   }
 
-  take(nonce: string): string | undefined {
-    const name = this.names.get(nonce);
-    this.names.delete(nonce);
-    return name;
+  take(room: string, nonce: string | undefined): string | undefined {
+    const same = this.writers.filter((w) => w.nonce === nonce);
+    const rooms = untracked(() => same.map((w) => this.core.store.rooms.idOf(w.room)));
+    // A key that the client has not looked up may name the same room as an id.
+    const found = same[rooms.indexOf(room)] ?? same[rooms.findIndex((other) => isKey(other) !== isKey(room))];
+    this.writers = this.writers.filter((w) => w !== found);
+    return found?.name;
   }
 
   apply(): void {}
 
   clear(): void {
-    this.names.clear();
+    this.writers = [];
   }
 }
 
@@ -79,13 +85,13 @@ export class StreamWriter {
 
   constructor(
     private readonly core: ClientCore,
-    room: string,
+    private readonly room: string,
     { body = "", writer, ...draft }: Partial<Draft> & { writer?: string },
   ) {
     this.written = body;
     this.sent = this.sendable;
     this.nonce = draft.nonce;
-    this.name = writer || core.part(AbortedWriters).take(draft.nonce ?? "") || newNonce();
+    this.name = writer || core.part(AbortedWriters).take(room, draft.nonce) || newNonce();
     const start = core.outbox.send(room, { ...draft, body: body.slice(0, this.sent) }, this.name);
     this.started = starts.has(start) ? Promise.reject(new ServerError("conflict", "another writer has started a stream with this nonce", undefined, [{ field: "nonce", code: "taken" }])) : start;
     starts.add(start);
@@ -146,7 +152,7 @@ export class StreamWriter {
 
   /** Gives up. After a minute the server marks the message as interrupted, unless you call `finish` after all, or start a stream with the same nonce. */
   abort(): void {
-    if (this.open && this.nonce && starts.delete(this.started)) this.core.part(AbortedWriters).add(this.nonce, this.name);
+    if (this.open && this.nonce && starts.delete(this.started)) this.core.part(AbortedWriters).add(this.room, this.nonce, this.name);
     this.open = false;
     this.release();
   }

@@ -129,7 +129,7 @@ export class ChatStore {
     void this.cache?.load(room); // from now on the room has a timeline, and `update` would not load it
     for (const e of this.timeline(room).unsent) {
       const { message, state, error, errorCode } = e.shown.value;
-      t.addPost({ ...message, nonce: e.key });
+      t.addPost({ nonce: e.key, ...message }, e.key);
       if (state === "failed") t.setPost(e.key, state, error, errorCode);
     }
     this.threads.set(key, t);

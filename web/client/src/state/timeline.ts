@@ -303,10 +303,10 @@ export class Timeline {
 
   // The user's posts.
 
-  addPost(message: Message & { nonce: string }): void {
-    if (!this.accepts(message) || this.list.get(message.nonce)) return;
+  addPost(message: Message & { nonce: string }, key = message.nonce): void {
+    if (!this.accepts(message) || this.list.get(key)) return;
     const order = unsent + String(++this.posts).padStart(12, "0");
-    this.list.add(newEntry(message.nonce, order, { message, state: "pending" }));
+    this.list.add(newEntry(key, order, { message, state: "pending" }));
     this.listChanged();
   }
 
@@ -435,8 +435,7 @@ export class Timeline {
   /** Returns the key of the unsent post that a message is the echo of. */
   private postOf(m: Message): string | undefined {
     if (m.user !== this.me() || !m.nonce) return undefined;
-    const e = this.list.get(m.nonce);
-    return e && e.shown.peek().state !== "sent" ? m.nonce : undefined;
+    return this.list.between(unsent, live).find((e) => e.shown.peek().message.nonce === m.nonce)?.key;
   }
 
   /** Bounds a timeline that grows by live messages. */

@@ -70,8 +70,8 @@ export class Outbox {
   private add(room: string, { body, replyTo, threadOnly, attachments, data, nonce }: Draft, stream: boolean | string): Promise<Message> {
     if (typeof body !== "string") throw new TypeError("a message is a string or { body: string }");
     if (this.closedBy && !this.store.myId) throw this.closedBy; // the next `connect` may be another user's
-    const p: Post = { room, body, nonce: nonce || newNonce() };
-    if (this.results.has(p.nonce) && this.store.rooms.idOf(this.posts.get(p.nonce)!.room) !== room) throw new TypeError("another room's message has this nonce");
+    const p: Post = { room, body, nonce: nonce ? this.keyFor(room, nonce) : newNonce() };
+    if (nonce && nonce !== p.nonce) p.sharedNonce = nonce;
     if (this.results.has(p.nonce)) return this.results.get(p.nonce)!.promise;
     this.discard(p.nonce); // an attempt that has failed
     if (stream) p.stream = stream;
@@ -81,6 +81,12 @@ export class Outbox {
     const at = new Date(this.store.now()).toISOString();
     this.show({ ...p, at });
     return this.enqueue(p, at);
+  }
+
+  /** A nonce is unique only within its room, but `retry`, `discard` and the storage name a post without its room. */
+  private keyFor(room: string, nonce: string): string {
+    for (const p of this.posts.values()) if ((p.sharedNonce ?? p.nonce) === nonce && this.store.rooms.idOf(p.room) === room) return p.nonce;
+    return this.posts.has(nonce) ? newNonce() : nonce;
   }
 
   /** Sends a failed post again, after those that are waiting. */
@@ -158,7 +164,7 @@ export class Outbox {
 
   private show(p: Omit<StoredPost, "seq">): void {
     this.store.eachTimeline(p.room, (t) => {
-      t.addPost(this.pendingMessage(p, p.at));
+      t.addPost(this.pendingMessage(p, p.at), p.nonce);
       if (p.failed !== undefined) t.setPost(p.nonce, "failed", p.failed, p.code);
     });
   }

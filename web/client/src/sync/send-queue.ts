@@ -22,7 +22,10 @@ export interface Draft {
 
 export interface Post extends Draft {
   room: string;
+  /** Identifies it among the unsent posts of all rooms. The server receives it too, unless `sharedNonce` is set. */
   nonce: string;
+  /** The nonce for the server, if an unsent post to another room had it first. */
+  sharedNonce?: string;
   /** It starts a stream. A string names the writer. */
   stream?: boolean | string;
   /** `threadOnly` as earlier versions stored it. They may have sent the post already, and the server refuses a repeat that differs. */
@@ -38,9 +41,9 @@ export const maxWaiting = 500;
 const defaultPause = 1000;
 
 /** Returns the fields that a post's frame and its pending message share. */
-export function fieldsOf({ room, body, nonce, replyTo, threadOnly, aside, data }: Post) {
+export function fieldsOf({ room, body, nonce, sharedNonce, replyTo, threadOnly, aside, data }: Post) {
   if (replyTo && aside) data = asideData;
-  return { room, body, nonce, ...(replyTo ? { reply_to: replyTo } : {}), ...(threadOnly ? { thread_only: true } : {}), ...(data === undefined ? {} : { data }) };
+  return { room, body, nonce: sharedNonce ?? nonce, ...(replyTo ? { reply_to: replyTo } : {}), ...(threadOnly ? { thread_only: true } : {}), ...(data === undefined ? {} : { data }) };
 }
 
 export class SendQueue {
