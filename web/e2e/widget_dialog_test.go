@@ -15,7 +15,8 @@ import (
 
 var tabBack = browsertest.Command(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "rawKeyDown", Key: "Tab", Code: "Tab", WindowsVirtualKeyCode: 9, Modifiers: 8}) // with Shift
 
-func TestWidgetInRadixDialog(t *testing.T) {
+// startReactHost serves testdata/react-host at /react/, and makes the test parallel.
+func startReactHost(t *testing.T) *widgetHost {
 	browsertest.Need(t)
 	testenv.Tool(t, "npm")
 	bundler, err := filepath.Abs("../node_modules/.bin/rolldown") // Vite's
@@ -31,6 +32,32 @@ func TestWidgetInRadixDialog(t *testing.T) {
 	html := fmt.Appendf(nil, `<!doctype html><html lang="en"><main></main><script type="module" src="%s/widget.js"></script><script type="module" src="app.js"></script>`, h.klatch)
 	check(t, os.WriteFile(filepath.Join(dir, "index.html"), html, 0o600))
 	h.mux.Handle("/react/", http.StripPrefix("/react", http.FileServer(http.Dir(dir))))
+	return h
+}
+
+func TestWidgetInVaulDrawer(t *testing.T) {
+	h := startReactHost(t)
+	h.post("bike", "Hello")
+	a := widget{openWindow(t, "bea", h.url+"/react/"), "a"}
+	a.Eval(`showDrawer()`)
+	a.Click("Help")
+	a.hasRead("Hello")
+	a.draft("By mouse")
+	a.Until("come to rest", `drawer.getAnimations().length === 0 && %s`, a.find("[aria-label='More options']"))
+	a.mouseOn(a.find(".send:enabled"), "mousePressed", "mouseReleased")
+	a.Until("send it", `%s.textContent === "By mouse"`, a.find(".sent.own .body"))
+
+	a.mouseOn(a.find(".body"), "mousePressed")
+	a.mouseOn(a.find("textarea"), "mouseMoved")
+	a.Until("leave the drawer in place", `!drawer.classList.contains("vaul-dragging")`)
+	a.mouseOn(a.find("textarea"), "mouseReleased")
+
+	a.mouseAt(5, 5, "mousePressed", "mouseReleased")
+	a.Until("close at the first click outside", `!document.querySelector("[role=dialog]")`)
+}
+
+func TestWidgetInRadixDialog(t *testing.T) {
+	h := startReactHost(t)
 	h.fillWithOwn(25)
 	a := widget{openWindow(t, "bea", h.url+"/react/"), "a"}
 	a.Eval(`show("bea")`)

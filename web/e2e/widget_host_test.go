@@ -126,6 +126,22 @@ func (w widget) press(label string) {
 	w.ClickOn(fmt.Sprintf(`[...%s.shadowRoot.querySelectorAll("button:enabled")].find((b) => (b.ariaLabel ?? b.textContent) === %q)`, w.id, label))
 }
 
+// mouseOn uses the left button at the centre of an element. Unlike ClickOn, it causes all the events of a real mouse.
+func (w *window) mouseOn(element string, events ...input.DispatchMouseEventType) {
+	w.T.Helper()
+	w.Until("find what to point at", "%s", element)
+	w.Settle()
+	at := browsertest.Value[[]float64](w.Window, `((r) => [r.x + r.width / 2, r.y + r.height / 2])(`+element+`.getBoundingClientRect())`)
+	w.mouseAt(at[0], at[1], events...)
+}
+
+func (w *window) mouseAt(x, y float64, events ...input.DispatchMouseEventType) {
+	w.T.Helper()
+	for _, event := range events {
+		w.Run(browsertest.Command(input.DispatchMouseEvent, input.DispatchMouseEventParams{Type: event, X: x, Y: y, Button: "left", ClickCount: 1}))
+	}
+}
+
 func (w widget) draft(text string) {
 	w.T.Helper()
 	w.Focus(w.find("textarea"))

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
@@ -72,6 +73,26 @@ func TestWidgetLauncher(t *testing.T) {
 	c.Eval(`a.hidden = true; void Object.assign(c, { hidden: false, launcher: true, expanded: true })`)
 	c.shows("Not for this element")
 	c.inspect("launcher-inbox")
+}
+
+func TestWidgetLauncherAcrossPages(t *testing.T) {
+	t.Parallel()
+	h := startWidgetHost(t, `<klatch-chat id="a" token-url="/token" room="key:bike" launcher keep-open></klatch-chat><klatch-inbox id="b" launcher></klatch-inbox>`)
+	a := widget{openWindow(t, "bea", h.url), "a"}
+	nextPage := func(expanded bool) {
+		t.Helper()
+		a.Run(chromedp.Navigate(h.url))
+		a.Until("restore only the panel with keep-open", `%s && a.expanded === %t && !b.expanded`, a.find(".launcher"), expanded)
+	}
+	a.press("Chat")
+	a.Eval(`b.expanded = true`)
+	nextPage(true)
+	a.Until("leave the focus to the page", `%s && document.activeElement === document.body`, a.find("textarea"))
+	a.press("Close")
+	nextPage(false)
+	a.Size(390, 800, "light")
+	a.press("Chat")
+	nextPage(false)
 }
 
 func TestWidgetWordingOfEachState(t *testing.T) {

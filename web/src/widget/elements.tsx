@@ -9,6 +9,7 @@ import { WordingContext, type Wording } from "../state/wording.ts";
 import { closeDialog, isDialogOpen } from "../ui/dialog.tsx";
 import { lazy } from "../ui/lazy.tsx";
 import { Frame } from "./frame.tsx";
+import { savedExpanded, saveExpanded } from "./keep-open.ts";
 import { updateLanguage } from "./language.ts";
 import { background, Notice, RoomView, unreadIn } from "./room.tsx";
 import { afterCheck, chat, checkFailed, elements, refresh, updateSession, user } from "./session.ts";
@@ -125,6 +126,7 @@ export class ChatElement extends HTMLElement {
 
   attributeChangedCallback(name: string): void {
     this.#takeAttribute(name);
+    if (name === "expanded") saveExpanded(this);
     if (name === "lang") updateLanguage();
     if (name === "token-url") updateSession();
   }
@@ -146,7 +148,12 @@ export class ChatElement extends HTMLElement {
     sizes.observe(this);
     let reported = 0;
     const report = (): void => void (this.unread !== reported && this.emit("unreadchange", { unread: (reported = this.unread) }));
+    const restore = (): void => this.#expand(savedExpanded(this) ?? this.expanded);
+    const returned = (e: PageTransitionEvent): void => void (e.persisted && restore()); // by Back
+    queueMicrotask(() => this.expanded || restore()); // a host that opens the panel has the last word
+    addEventListener("pageshow", returned);
     this.#stops = [
+      () => removeEventListener("pageshow", returned),
       () => sizes.disconnect(),
       effect(() => void (this.#root.adoptedStyleSheets = [...sheets.value])),
       effect(() => void (active.value === this && !(this.#sized.value && user.value && (this.expanded || !this.launcher)) && untracked(closeDialog))),
@@ -198,15 +205,18 @@ export class ChatElement extends HTMLElement {
     if (countingOwn.includes(name)) this.#defaultCount.value = "own";
   }
 
+  #expand(expanded: boolean): void {
+    if (expanded !== this.expanded) this.emit("expandedchange", { expanded: (this.expanded = expanded) });
+  }
+
   #render(): ComponentChildren {
     const bubbles = this.layout === "bubbles";
     if (bubbles) Bubbles.preload();
     const view = this.view(this.room);
     const frame = <Frame active={active.value === this}>{bubbles ? <Bubbles>{view}</Bubbles> : view}</Frame>;
-    const expand = (expanded: boolean): void => this.emit("expandedchange", { expanded: (this.expanded = expanded) });
     return (
       <WordingContext.Provider value={this.wording}>
-        <div class="reset">{this.launcher ? <Launcher expanded={this.expanded} expand={expand} unread={this.#unread}>{frame}</Launcher> : frame}</div>
+        <div class="reset">{this.launcher ? <Launcher expanded={this.expanded} expand={(on) => this.#expand(on)} unread={this.#unread}>{frame}</Launcher> : frame}</div>
       </WordingContext.Provider>
     );
   }

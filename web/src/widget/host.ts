@@ -19,7 +19,29 @@ export function fitIntoHost(element: HTMLElement): () => void {
   root.addEventListener("click", (e) => offerLink(e as MouseEvent, element), { signal, capture: true });
   addEventListener("keydown", (e) => keepEscape(e, root), { signal, capture: true });
   addEventListener("keydown", (e) => enterAtEdge(e, root), { signal });
+  keepPointer(element, signal);
   return () => ended.abort();
+}
+
+/**
+ * Drawers such as Vaul capture the pointer for the target of pointerdown. To them that is the whole element, which would then
+ * receive the click. This undoes the capture, but lets the event pass: hosts need it to recognize a later click outside.
+ */
+function keepPointer(element: HTMLElement, signal: AbortSignal): void {
+  let holder: Element | undefined; // within the widget, before the host sees the event
+  let mayDrag = false;
+  element.shadowRoot!.addEventListener("pointerdown", (e) => {
+    const target = e.target as Element;
+    holder = e.composedPath().find((node): node is Element => node instanceof Element && node !== element && node.hasPointerCapture((e as PointerEvent).pointerId));
+    mayDrag = Boolean(target.closest("[part=header]")) && !target.closest(controls);
+  }, { signal });
+  addEventListener("pointerdown", ({ pointerId }) => {
+    if (mayDrag || !element.hasPointerCapture(pointerId)) return;
+    if (holder?.isConnected) holder.setPointerCapture(pointerId);
+    else element.releasePointerCapture(pointerId);
+  }, { signal });
+  // Vaul cannot see that the user is scrolling or selecting text, and would drag the drawer.
+  if (element.closest("[data-vaul-drawer]")) element.toggleAttribute("data-vaul-no-drag", true);
 }
 
 function tabStops(root: ShadowRoot): HTMLElement[] {
