@@ -2,6 +2,11 @@ package client
 
 import (
 	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
 	"time"
 )
 
@@ -23,6 +28,24 @@ type Interaction struct {
 
 	Command string `json:"command"` // the name of the command
 	Text    string `json:"text"`    // what follows the name
+}
+
+// Press presses the button with a value, and returns the bot's private answer. Pass the message as the user saw it:
+// if its Body or Data has changed since, the *Error has a field with the code "stale". Nodes up to v0.5.0 do not
+// check that. A repeat with the same nonce, unless it is empty, has the same Interaction.ID.
+func (r REST) Press(ctx context.Context, shown Message, value, nonce string) (answer string, err error) {
+	path := "/rooms/" + url.PathEscape(shown.Room) + "/messages/" + url.PathEscape(shown.ID) + "/press"
+	in := map[string]any{"value": value, "nonce": nonce}
+	if shown.Data != nil { // otherwise the caller has only the IDs
+		in["version"] = map[string]any{"body": shown.Body, "data": shown.Data}
+	}
+	var out struct{ Body string }
+	err = r.Do(ctx, http.MethodPost, path, in, &out)
+	if refusal, ok := errors.AsType[*Error](err); ok && slices.Contains(refusal.Fields, FieldError{Field: "version", Code: "unknown"}) {
+		delete(in, "version")
+		err = r.Do(ctx, http.MethodPost, path, in, &out)
+	}
+	return out.Body, err
 }
 
 // listen asks for interactions on the next or present link, and again if the rate limit refuses that.

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/chromedp/cdproto/input"
+
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
@@ -41,6 +43,33 @@ func startBot(t *testing.T, url, token, room string) (bot *client.Client, messag
 	return bot, posted.ID
 }
 
+// pressWhileReplaced lets the bot raise a price while the mouse button, and then the space bar, is down. The script in finds the message's row.
+func (w *window) pressWhileReplaced(t *testing.T, bot *client.Client, message, in string) {
+	button := in + `.querySelector("[data-value=pay]")`
+	offer := func(label string) {
+		_, err := bot.SetData(t.Context(), message, map[string]any{"klatch": map[string]any{"buttons": []any{map[string]string{"label": label, "value": "pay"}}}})
+		check(t, err)
+		w.Until("show "+label, `%s.textContent === %q`, button, label)
+	}
+	space := func(event input.DispatchKeyEventType) {
+		w.Focus(button)
+		w.Run(browsertest.Command(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: event, Key: " ", Code: "Space", WindowsVirtualKeyCode: 32}))
+	}
+	for _, device := range []struct{ down, up func() }{
+		{func() { w.mouseOn(button, "mousePressed") }, func() { w.mouseOn(button, "mouseReleased") }},
+		{func() { space("keyDown") }, func() { space("keyUp") }},
+	} {
+		offer("Pay 10")
+		device.down()
+		offer("Pay 90")
+		device.up()
+		w.Until("say why, and offer no retry", `%s.querySelector(".failure:not(:has(button))").textContent.includes("The message changed")`, in)
+		device.down()
+		device.up()
+		w.Until("accept the new version", `%s.querySelector("[data-testid=bot-answer]").textContent.includes("Order pay")`, in)
+	}
+}
+
 func TestButtonsAndCommands(t *testing.T) {
 	t.Parallel()
 	ada, n, admin, _, room := cafe(t)
@@ -51,7 +80,7 @@ func TestButtonsAndCommands(t *testing.T) {
 		admin.call("POST", "/admin/users/"+name+"/tokens", struct{}{}, &issued)
 		bot, id := startBot(t, n.url(), issued.Token, room)
 		ada.Until("see buttons", `%s?.querySelector("[data-testid=bot-button]")`, rowOf(id))
-		return bot, rowOf(id)
+		return bot, id
 	}
 	const (
 		form  = `document.querySelector(".composer")`
@@ -61,7 +90,8 @@ func TestButtonsAndCommands(t *testing.T) {
 		t.Helper()
 		ada.Until("see "+text, `%s.querySelector("[data-testid=bot-%s]")?.textContent.includes(%q)`, in, kind, text)
 	}
-	_, row := addBot("shop")
+	shop, message := addBot("shop")
+	row := rowOf(message)
 	ada.Click("Track <b>it</b>")
 	shows(row, "error", "couldn’t do that")
 	ada.Click("Try again")
@@ -91,6 +121,7 @@ func TestButtonsAndCommands(t *testing.T) {
 	ada.Click("Talk to a person")
 	shows(row, "answer", "An agent will join you, Ada")
 	ada.Until("lose the buttons, and keep the focus", `!%[1]s.querySelector(".bot-buttons") && document.activeElement === %[1]s`, row)
+	ada.pressWhileReplaced(t, shop, message, row)
 
 	silent, _ := addBot("depot")
 	check(t, silent.Close())
@@ -123,7 +154,7 @@ func TestWidgetButtons(t *testing.T) {
 	}
 	admin("user", "add", "--bot", "shop")
 	admin("room", "role", "key:bike", "shop", "member")
-	startBot(t, h.klatch, admin("token", "add", "--quiet", "shop"), "key:bike")
+	bot, message := startBot(t, h.klatch, admin("token", "add", "--quiet", "shop"), "key:bike")
 	a := widget{openWindow(t, "bea", h.url), "a"}
 	a.shows("Cancel the order")
 	a.Eval(`a.style.cssText = "width: 340px; height: 320px"`)
@@ -134,6 +165,7 @@ func TestWidgetButtons(t *testing.T) {
 	a.Until("scroll to the answer", `%s.getBoundingClientRect().bottom <= %s.getBoundingClientRect().top`, a.find(".bot-answer"), a.find(".composer"))
 	a.Eval(`a.style.height = "750px"`)
 	a.Settle()
+	a.pressWhileReplaced(t, bot, message, a.find(".row:has(.bot-buttons)"))
 	a.draft("/order 7")
 	a.press("Send")
 	a.shows("Order 7 has shipped")

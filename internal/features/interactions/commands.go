@@ -28,6 +28,8 @@ type BotCommand struct {
 	Name        string `json:"name" schema:"minLength=1,maxLength=32"` // without the slash: lower-case letters, digits, - and _
 	Description string `json:"description,omitempty" schema:"maxLength=100"`
 	Hint        string `json:"hint,omitempty" schema:"maxLength=50"` // what to type after the name
+
+	Role core.Role `json:"role,omitzero"` // only members with this role in the room, or a higher one, see and run it
 }
 
 // BotCommands is all commands of a bot.
@@ -123,6 +125,10 @@ func admitBot(u *core.Update) error {
 // commandsOf returns the commands that the caller can use in their room.
 func commandsOf(c *feature.Call) ([]RoomCommand, error) {
 	store, all := c.Engine.Store(), []RoomCommand{}
+	role, err := store.Role(c.Room, c.Who.User)
+	if err != nil {
+		return nil, err
+	}
 	stored, err := store.Records(core.ID{}, commandLists.Name)
 	for _, r := range stored {
 		id, _ := core.ParseID(r.Key)
@@ -136,7 +142,9 @@ func commandsOf(c *feature.Call) ([]RoomCommand, error) {
 			return nil, err
 		}
 		for _, command := range commands {
-			all = append(all, RoomCommand{command, bot})
+			if role >= command.Role {
+				all = append(all, RoomCommand{command, bot})
+			}
 		}
 	}
 	return all, err

@@ -26,6 +26,8 @@
 //   - An attempt reaches at most one receiver, and ends within answerTimeout with an answer or an error.
 //   - A repeat with the same nonce has the same ID on every node. A node that is waiting for the answer, or
 //     still has it, does not ask the bot again. Otherwise the repeat may reach another replica of the bot.
+//   - A press with a version reaches the bot only if this node has the message with that text and data. A node that
+//     has another version catches up with its peers before it refuses. The ID does not depend on the version.
 //   - Waiting interactions are bounded for each user, bot and node. Beyond that the user gets 429.
 //
 // # Rejected alternatives
@@ -33,5 +35,6 @@
 // Interactions as events of the log: a crowd's presses would be writes, and a bot that returns would act on those
 // that users have given up. Sending them to all of a bot's sockets: two replicas would both act. A table of the
 // listeners of all nodes: it would be wrong just after a crash. A field of Message for buttons: older nodes
-// would drop it permanently.
+// would drop it permanently. A number as the version: text and data change independently, and older nodes would leave
+// it out of their events. A hash: every client would have to write JSON exactly as the server does.
 package interactions

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/klatch-chat/klatch/internal/core"
@@ -69,6 +70,21 @@ type BotAnswer struct {
 type ButtonPress struct {
 	Value string `json:"value" schema:"minLength=1,maxLength=200"`
 	Nonce string `json:"nonce,omitempty" schema:"maxLength=64"` // a repeat with the same nonce has the same id
+
+	// Version is the message as the user saw it. If its body or data is different now, the press returns 409 with the code stale.
+	Version *MessageVersion `json:"version,omitempty"`
+}
+
+// MessageVersion is the content of a message, as a client has received it.
+type MessageVersion struct {
+	Body string          `json:"body"`
+	Data json.RawMessage `json:"data"`
+}
+
+// matches compares data by value: a client that decodes it loses the order of members, and may round numbers.
+func (v *MessageVersion) matches(m core.Message) bool {
+	var shown, stored any
+	return v.Body == m.Body && json.Unmarshal(v.Data, &shown) == nil && json.Unmarshal(m.Data, &stored) == nil && reflect.DeepEqual(shown, stored)
 }
 
 const maxNonce = 64
@@ -79,6 +95,7 @@ func conflict(field, code, message string) error {
 
 var (
 	errNoButton = conflict("value", "unknown", "the message does not have this button now")
+	errStale    = conflict("version", "stale", "the message has changed: show its new version, and let the user press again")
 	errBotGone  = conflict("bot", "gone", "the bot is no longer in this room, or is disabled")
 	errBlocking = &core.Error{Code: core.CodeForbidden, Message: "you block this bot"}
 )
@@ -92,6 +109,9 @@ func press(ctx context.Context, c *feature.Call, in ButtonPress) (BotAnswer, err
 	if err := core.FirstError(core.CheckText("value", in.Value, 1, maxValue), core.CheckText("nonce", in.Nonce, 0, maxNonce)); err != nil {
 		return BotAnswer{}, err
 	}
+	if in.Version != nil && len(in.Version.Data) == 0 {
+		return BotAnswer{}, feature.Invalid("version", "malformed", "version needs the body and the data of the message")
+	}
 	// As with a reaction, the members of an announcement room may.
 	return interact(ctx, c, idOf(c, in.Nonce, in.Value), core.Right(core.ActReact), func() (*Interaction, error) {
 		m, err := c.ReadMessage()
@@ -102,6 +122,9 @@ func press(ctx context.Context, c *feature.Call, in ButtonPress) (BotAnswer, err
 		if m.Stream == core.StreamOpen || !slices.ContainsFunc(buttons, func(b Button) bool { return b.Value == in.Value }) {
 			return nil, errNoButton
 		}
+		if in.Version != nil && !in.Version.matches(m) {
+			return nil, errStale
+		}
 		i := &Interaction{Bot: m.User, Thread: m.ReplyTo, Button: in.Value, Message: m.ID, Data: m.Data}
 		return i, core.FirstError(requireBot(c.Engine, m.User), reachable(c, m.User))
 	})
@@ -111,14 +134,14 @@ func press(ctx context.Context, c *feature.Call, in ButtonPress) (BotAnswer, err
 func interact(ctx context.Context, c *feature.Call, id core.ID, right core.Right, describe func() (*Interaction, error)) (BotAnswer, error) {
 	defer func() { c.Receipt.Position = c.Engine.Position() }()
 	d := dispatcherOf(c.Engine)
-	if a := d.find(id); a != nil { // before the checks: the bot may have removed the button, or archived the room
+	if a := d.find(id); a != nil { // before the checks: the bot may have changed the message, or archived the room
 		return a.wait(ctx)
 	}
 	if _, err := c.Engine.Authorize(c.Who, c.Room, right); err != nil {
 		return BotAnswer{}, err
 	}
 	i, err := describe()
-	if err == errNoButton || err == errNoCommand || errors.Is(err, core.ErrNotFound) {
+	if err == errNoButton || err == errStale || err == errNoCommand || errors.Is(err, core.ErrNotFound) {
 		c.Engine.CatchUp(ctx) // the user may have seen it on another node
 		i, err = describe()
 	}

@@ -1,6 +1,7 @@
 package interactions_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -27,10 +28,12 @@ type shop struct {
 }
 
 // inShop runs a test with a fake clock.
-func inShop(t *testing.T, test func(*shop)) {
+func inShop(t *testing.T, test func(*shop)) { inShopWith(t, core.Config{}, test) }
+
+func inShopWith(t *testing.T, config core.Config, test func(*shop)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := &shop{Node: enginetest.Open(t, core.Config{}), t: t}
+		s := &shop{Node: enginetest.Open(t, config), t: t}
 		features.Install(s.Engine)
 		s.ann, s.bob = s.AddUser("ann"), s.AddUser("bob")
 		s.room = s.AddRoom("shop", s.bob, s.ann)
@@ -151,6 +154,76 @@ func TestEachPressIsChecked(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPressOfAVersion(t *testing.T) {
+	const (
+		stored = `{"order":9007199254740993,"price":10.0,"klatch":{"buttons":[{"value":"pay","label":"Pay 10 \u20ac"}]}}`
+		shown  = `{"klatch":{"buttons":[{"label":"Pay 10 €","value":"pay"}]},"order":9007199254740992,"price":10}` // decoded, and encoded again
+	)
+	replace := func(old, with string) func(*shop) {
+		return func(s *shop) { s.setData(core.AppData(strings.Replace(stored, old, with, 1))) }
+	}
+	for name, c := range map[string]struct {
+		want   string
+		change func(*shop)
+	}{
+		"label":      {"stale", replace("Pay 10", "Pay 90")},
+		"other data": {"stale", replace("10.0", "90")},
+		"same data":  {"done", replace("10.0", "1e1")},
+		"text": {"stale", func(s *shop) {
+			_, _, err := s.Edit(s.t.Context(), s.bot, s.room, s.message, "Champagne?")
+			s.Must(err)
+		}},
+		"reaction": {"done", func(s *shop) { s.Succeeds(s.Facade().React(s.t.Context(), s.bob, s.room, s.message, "👍", false)) }},
+		"reply": {"done", func(s *shop) {
+			_, _, err := s.Post(s.t.Context(), s.bob, core.NewMessage{Room: s.room, Body: "Cheap", ReplyTo: s.message})
+			s.Must(err)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inShop(t, func(s *shop) {
+				press := func(nonce string) string {
+					return s.ask(s.ann, "pressButton", fmt.Sprintf(`{"value":"pay","nonce":%q,"version":{"body":"Tea?","data":%s}}`, nonce, shown))
+				}
+				s.setData(stored)
+				r := s.listen(s.bot, "done")
+				s.want(press("accepted"), "done")
+				c.change(s)
+				s.want(press("accepted"), "done")
+				s.want(len(r.received), 1)
+				s.want(press("new"), c.want)
+				s.want(len(r.received) == 2, c.want == "done")
+				s.want(s.ask(s.ann, "pressButton", `{"value":"pay"}`), "done")
+				s.want(s.ask(s.ann, "pressButton", `{"value":"pay","version":{}}`), "malformed")
+			})
+		})
+	}
+}
+
+// peerAhead is another node, whose change arrives only when this one catches up.
+type peerAhead struct {
+	core.Peers
+	change func()
+}
+
+func (*peerAhead) Published([]*core.Event)                           {}
+func (*peerAhead) Accepting() error                                  { return nil }
+func (*peerAhead) Await(_ uint64, done func(core.Durability, error)) { done(core.DurableLocal, nil) }
+
+func (p *peerAhead) Latest(context.Context) (core.Position, bool) {
+	p.change()
+	return core.Position{}, true
+}
+
+func TestPressOfAVersionFromAnotherNode(t *testing.T) {
+	peer := &peerAhead{change: func() {}}
+	inShopWith(t, core.Config{Peers: peer}, func(s *shop) {
+		newer := strings.Replace(yesButton, "Yes", "Yes, please", 1)
+		peer.change = func() { s.setData(core.AppData(newer)) }
+		s.listen(s.bot, "done")
+		s.want(s.ask(s.ann, "pressButton", `{"value":"yes","version":{"body":"Tea?","data":`+newer+`}}`), "done")
+	})
 }
 
 func TestPeopleHaveNoButtons(t *testing.T) {
@@ -302,5 +375,17 @@ func TestBotsWithCommandsAreLimited(t *testing.T) {
 		s.want(s.ask(s.bot, "setCommands", commands), "conflict")
 		s.Succeeds(s.call(core.TheOperator, "adminDeleteUser", "{}", last.User))
 		s.want(s.ask(s.bot, "setCommands", commands), "")
+	})
+}
+
+func TestCommandForARole(t *testing.T) {
+	inShop(t, func(s *shop) {
+		s.want(s.ask(s.bot, "setCommands", `{"commands":[{"name":"help"},{"name":"take","role":"moderator"}]}`), "")
+		s.listen(s.bot, "done")
+		for who, want := range map[*core.Identity]string{s.ann: "1 unknown", s.bob: "2 done"} { // a member, and the owner
+			out, err := s.call(who, "listCommands", "", core.ID{})
+			s.Must(err)
+			s.want(fmt.Sprint(len(out.(interactions.RoomCommandList).Items), " ", s.ask(who, "runCommand", `{"name":"take"}`)), want)
+		}
 	})
 }

@@ -48,3 +48,16 @@ void test("a streamed answer ends with buttons, and a press is repeated after a 
   const buttons = [{ label: "No", value: "no" }];
   assert.deepEqual((await bot.stream(room, { body: "More?", data: { ticket: 8 } }).finish({ buttons })).data, { ticket: 8, klatch: { buttons } });
 });
+
+void test("a press counts only for the version that the user saw", async (t) => {
+  const { server, ann, room, token } = await openShop(t);
+  const [bot] = await server.connect(token);
+  bot.onInteraction((i) => buttonsOf(i, { bot: true })[0]!.label);
+  const labelled = async (label: string) => (await until(ann.timeline(room), ({ messages }) => buttonsOf(messages.at(-1) ?? {}, { bot: true })[0]?.label === label)).messages.at(-1)!;
+  const m = await bot.stream(room, { buttons: [{ label: "Pay 10", value: "pay" }] }).pipe(["Your ", "bill \n"]);
+  const shown = await labelled("Pay 10");
+  assert.equal((await ann.press(shown, "pay")).body, "Pay 10");
+  await bot.edit(m, { buttons: [{ label: "Pay 90", value: "pay" }] });
+  await assert.rejects(ann.press(shown, "pay"), withCode("stale"));
+  assert.equal((await ann.press(await labelled("Pay 90"), "pay")).body, "Pay 90");
+});

@@ -18,7 +18,7 @@ import { ActivityLoader } from "./sync/activity-loader.ts";
 import { ArchivedRooms } from "./sync/archived-rooms.ts";
 import { BlockLoader } from "./sync/block-loader.ts";
 import { Compression } from "./sync/compression.ts";
-import { BotCalls } from "./sync/bot-calls.ts";
+import { BotCalls, type PressedMessage } from "./sync/bot-calls.ts";
 import { FileUrls } from "./sync/file-urls.ts";
 import { OwnMessages } from "./sync/own-messages.ts";
 import type { Draft } from "./sync/send-queue.ts";
@@ -141,8 +141,11 @@ export class Client extends BaseClient {
     this.core.part(BotListener).handle(handler);
   }
 
-  /** Presses a button, and returns the bot's private answer. After an error, the same call is a repeat with the same id. */
-  press(message: Pick<Message, "room" | "id">, value: string): Promise<BotAnswer> {
+  /**
+   * Presses a button, and returns the bot's private answer. Pass the message as the user saw it: if its `body` or `data` has
+   * changed since, the call rejects with the code "stale" in `fields`. After an error, the same call is a repeat with the same id.
+   */
+  press(message: PressedMessage, value: string): Promise<BotAnswer> {
     requireMessage("press", message);
     return this.core.part(BotCalls).press(message, value);
   }

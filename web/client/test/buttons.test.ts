@@ -50,3 +50,25 @@ test("a bot over its rate limit listens later", async () => {
   await wait(5000);
   expect(frames).toHaveLength(2);
 });
+
+const offer = (label: string) => ({ room: "R", id: "01", body: "Tea?", data: withButtons([{ label, value: "pay" }]) });
+const presses = () => server.requests.filter((r) => r.path.endsWith("/press")).map((r) => r.body);
+
+test("only a press of the same version repeats an unanswered one", async () => {
+  await server.accept();
+  const reacted = { ...offer("Pay 10"), reactions: [] };
+  for (const m of [offer("Pay 10"), reacted, offer("Pay 90"), { room: "R", id: "01" }]) await expect(server.client.press(m, "pay")).rejects.toThrow();
+  const [first, repeat, other, bare] = presses();
+  expect(first!["version"]).toEqual({ body: "Tea?", data: reacted.data });
+  expect(repeat).toEqual(first);
+  expect(other!["nonce"]).not.toBe(first!["nonce"]);
+  expect(bare).not.toHaveProperty("version");
+});
+
+test.each([["unknown", "Paid"], ["stale", "refused"]])("if a node calls the version %s, the result is %s", async (code, result) => {
+  await server.accept();
+  const refusal = Object.assign(new Response(null, { status: 400 }), { text: async () => JSON.stringify({ errors: [{ field: "version", code }] }) });
+  server.onRequest = ({ body }) => (body["version"] ? refusal : { body: "Paid" });
+  expect(await server.client.press(offer("Pay 10"), "pay").then((a) => a.body, () => "refused")).toBe(result);
+  expect(new Set(presses().map((p) => p["nonce"])).size).toBe(1);
+});

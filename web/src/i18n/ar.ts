@@ -354,6 +354,7 @@ export const words: Words = {
   botSilent: (name) => `لم يصل رد من ${name}.`,
   botFailed: (name) => `تعذّر على ${name} تنفيذ ذلك.`,
   botBusy: (name) => `${name} مشغول. حاول مجددًا بعد قليل.`,
+  botOfferChanged: "تغيّرت الرسالة قبل وصول هذه الضغطة. راجعها قبل الضغط مرة أخرى.",
   botOfferEnded: "لم يعد هذا متاحًا.",
   whichBot: (list) => `هذا الأمر متاح لدى عدة روبوتات. اختر واحدًا: ${list}`,
   stopStream: "إيقاف",

@@ -348,6 +348,7 @@ export const words: Words = {
   botSilent: (name) => `${name} hat nicht geantwortet.`,
   botFailed: (name) => `${name} konnte das nicht ausführen.`,
   botBusy: (name) => `${name} ist ausgelastet. Versuche es gleich noch einmal.`,
+  botOfferChanged: "Die Nachricht wurde geändert, bevor dieser Klick ankam. Bitte vor dem nächsten Klick prüfen.",
   botOfferEnded: "Das ist nicht mehr verfügbar.",
   whichBot: (list) => `Mehrere Bots haben diesen Befehl. Wähle einen: ${list}`,
   stopStream: "Stoppen",

@@ -301,6 +301,7 @@ export const enLazy = {
   botSilent: (name: string) => `${name} didn’t answer.`,
   botFailed: (name: string) => `${name} couldn’t do that.`,
   botBusy: (name: string) => `${name} is busy. Try again in a moment.`,
+  botOfferChanged: "The message changed before this press arrived. Check it before you press again.",
   botOfferEnded: "This is no longer available.",
   whichBot: (list: string) => `Several bots have this command. Choose one: ${list}`,
   stopStream: "Stop",

@@ -348,6 +348,7 @@ export const words: Words = {
   botSilent: (name) => `${name} no ha respondido.`,
   botFailed: (name) => `${name} no ha podido hacerlo.`,
   botBusy: (name) => `${name} tiene demasiadas solicitudes. Inténtalo de nuevo en un momento.`,
+  botOfferChanged: "El mensaje cambió antes de que llegara esta pulsación. Revísalo antes de volver a pulsar.",
   botOfferEnded: "Esto ya no está disponible.",
   whichBot: (list) => `Varios bots tienen este comando. Elige uno: ${list}`,
   stopStream: "Detener",

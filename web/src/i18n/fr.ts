@@ -348,6 +348,7 @@ export const words: Words = {
   botSilent: (name) => `${name} n’a pas répondu.`,
   botFailed: (name) => `${name} n’a pas pu le faire.`,
   botBusy: (name) => `${name} reçoit trop de demandes. Réessayez dans un instant.`,
+  botOfferChanged: "Le message a changé avant l’arrivée de ce clic. Vérifiez-le avant de cliquer à nouveau.",
   botOfferEnded: "Ce n’est plus disponible.",
   whichBot: (list) => `Plusieurs bots ont cette commande. Choisissez-en un\u00a0: ${list}`,
   stopStream: "Arrêter",

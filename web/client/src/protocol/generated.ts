@@ -377,6 +377,8 @@ export interface BotCommand {
   description?: string;
   /** What to type after the name */
   hint?: string;
+  /** Only members with this role in the room, or a higher one, see and run it */
+  role?: RoleInRoom;
 }
 
 /** All commands of a bot */
@@ -390,6 +392,8 @@ export interface ButtonPress {
   value: string;
   /** A repeat with the same nonce has the same id */
   nonce?: string;
+  /** The message as the user saw it. If its body or data is different now, the press returns 409 with the code stale */
+  version?: MessageVersion;
 }
 
 /** One of the node's caches */
@@ -1699,6 +1703,12 @@ export interface MessagePage {
   users?: User[];
 }
 
+/** The content of a message, as a client has received it */
+export interface MessageVersion {
+  body: string;
+  data: unknown;
+}
+
 /** A new account */
 export interface NewAccount {
   /** It belongs to a program */
@@ -2759,6 +2769,8 @@ export interface RoomCommand {
   description?: string;
   /** What to type after the name */
   hint?: string;
+  /** Only members with this role in the room, or a higher one, see and run it */
+  role?: RoleInRoom;
 }
 
 /** Up to 500 commands, in order of name. Several bots may have the same name */

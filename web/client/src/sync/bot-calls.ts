@@ -1,10 +1,17 @@
 import type { ClientCore } from "../client-core.ts";
 import type { Part } from "../part.ts";
-import type { BotAnswer, CommandRequest, Message } from "../protocol/types.ts";
+import { ServerError } from "../protocol/errors.ts";
+import type { BotAnswer, CommandRequest, Message, MessageVersion } from "../protocol/types.ts";
 import { messagePath, roomPath } from "../transport/core-api.ts";
 import { newNonce } from "./outbox.ts";
 
 const retryWindow = 600_000; // after that, the same request is a new one
+
+/** A message as the user saw it, or only its ids. */
+export type PressedMessage = Pick<Message, "room" | "id"> & Partial<Pick<Message, "body" | "data">>;
+
+/** Nodes up to v0.5.0 refuse the field. The next request may reach a newer node, so the client does not remember that. */
+const knowsNoVersions = (e: unknown): boolean => e instanceof ServerError && e.fields.some((f) => f.field === "version" && f.code === "unknown");
 
 /** Presses buttons and runs commands. A request that repeats one without an answer has its nonce, and so its id. */
 export class BotCalls implements Part {
@@ -12,22 +19,25 @@ export class BotCalls implements Part {
 
   constructor(private readonly core: ClientCore) {}
 
-  press({ room, id }: Pick<Message, "room" | "id">, value: string): Promise<BotAnswer> {
-    return this.call(`${messagePath(room, id)}/press`, { value });
+  press({ room, id, body, data }: PressedMessage, value: string): Promise<BotAnswer> {
+    return this.call(`${messagePath(room, id)}/press`, { value }, typeof body === "string" && data ? { body, data } : undefined);
   }
 
   runCommand(room: string, command: CommandRequest): Promise<BotAnswer> {
     return this.call(`${roomPath(room)}/commands`, command);
   }
 
-  private async call(path: string, body: object): Promise<BotAnswer> {
+  private async call(path: string, body: object, version?: MessageVersion): Promise<BotAnswer> {
     const { unanswered } = this;
     const { closed, http } = this.core;
     for (const [key, { at }] of unanswered) if (Date.now() - at > retryWindow) unanswered.delete(key);
-    const key = path + JSON.stringify(body);
+    const key = path + JSON.stringify([body, version]);
     const nonce = unanswered.get(key)?.nonce ?? newNonce();
     unanswered.set(key, { nonce, at: Date.now() });
-    const answer = await http.request<BotAnswer>("POST", path, { nonce, ...body });
+    const answer = await http.request<BotAnswer>("POST", path, { nonce, ...body, version }).catch((e: unknown) => {
+      if (!knowsNoVersions(e) || closed.aborted) throw e;
+      return http.request<BotAnswer>("POST", path, { nonce, ...body });
+    });
     closed.throwIfAborted(); // the next user must not see it
     unanswered.delete(key);
     return answer;

@@ -91,7 +91,7 @@ function Answer({ exchange, quote }: { exchange: Exchange; quote: boolean }) {
           <div class="failure">
             {asked}
             <span>{error}</span>
-            {error !== words.botOfferEnded && (
+            {error !== words.botOfferEnded && error !== words.botOfferChanged && (
               <button type="button" onClick={(e) => retry(e.currentTarget)}>
                 {words.tryAgain}
               </button>

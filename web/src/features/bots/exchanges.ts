@@ -60,6 +60,7 @@ function failureText(e: unknown, botName: string): string {
   const { field, code } = (e instanceof ServerError && e.fields[0]) || {};
   const name = isolated(botName);
   if (hasCode(e, "rate_limited")) return words.botBusy(name);
+  if (code === "stale") return words.botOfferChanged;
   if (field === "value" || field === "name" || code === "gone") return words.botOfferEnded;
   if (field === "bot") return code === "failed" ? words.botFailed(name) : words.botSilent(name);
   return field === "text" ? words.tooLong : sentence(errorText(e));
