@@ -1,9 +1,12 @@
 package e2e_test
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/chromedp/cdproto/input"
@@ -12,8 +15,8 @@ import (
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
-// startDesk runs the script of make run-desk in a copy of the checkout, and returns the desk's address.
-func startDesk(t *testing.T) string {
+// startDesk runs the script of make run-desk in a copy of the checkout, and returns the desk's address and klatch's data directory.
+func startDesk(t *testing.T) (url, data string) {
 	dir := filepath.Join(copyExample(t, "desk"), "docs/examples/desk")
 	files, _ := filepath.Glob(dir + "/*") // the pattern is valid
 	lines := 0
@@ -31,10 +34,40 @@ func startDesk(t *testing.T) string {
 	install, _, _ := strings.Cut(string(script), "\nKLATCH_DATA=") // ahead, because it can outlast the wait for the start
 	runShell(t, dir, install+"\nnpm run check")
 
-	address := freeAddress(t)
+	address, temp := freeAddress(t), t.TempDir()
 	_, port, _ := strings.Cut(address, ":")
-	startExample(t, shellCommand(t, dir, "./start.sh", "PORT="+port, "KLATCH_ADDR="+freeAddress(t), "TMPDIR="+t.TempDir()), "/agent/tom")
-	return "http://" + address
+	startExample(t, shellCommand(t, dir, "./start.sh", "PORT="+port, "KLATCH_ADDR="+freeAddress(t), "TMPDIR="+temp), "/agent/tom")
+	made, _ := filepath.Glob(temp + "/tmp.*")
+	return "http://" + address, made[0]
+}
+
+// visitInCrowd lets 25 visitors view a page, and then open the chat at the same time, each in two tabs.
+func visitInCrowd(t *testing.T, url, data string) {
+	count := func(kind string) int {
+		out, err := shellCommand(t, ".", "klatch admin "+kind+" list", "KLATCH_DATA="+data).Output()
+		mustSucceed(t, err)
+		return strings.Count(string(out), "\n")
+	}
+	users, rooms := count("user"), count("room")
+	browsertest.OpenLight(t, "passer-by", url).Until("show the launcher", "%s", inWidget(".launcher", ""))
+	var tabs sync.WaitGroup
+	for i := range 50 {
+		tabs.Go(func() {
+			for _, step := range [][2]string{{"GET", "/"}, {"POST", "/ticket"}, {"GET", "/token"}} {
+				request, _ := http.NewRequestWithContext(t.Context(), step[0], url+step[1], nil) // the URL is valid
+				request.AddCookie(&http.Cookie{Name: "visitor", Value: strconv.Itoa(i / 2)})
+				if response, err := http.DefaultClient.Do(request); err != nil {
+					t.Error(err)
+				} else if response.Body.Close(); response.StatusCode != http.StatusOK {
+					t.Errorf("%s returned %s", step, response.Status)
+				}
+			}
+		})
+	}
+	tabs.Wait()
+	if users, rooms = count("user")-users, count("room")-rooms; users != 25 || rooms != 25 {
+		t.Errorf("25 visitors and a page view created %d accounts and %d rooms", users, rooms)
+	}
 }
 
 func runCommand(w *browsertest.Window, name string) {
@@ -55,7 +88,7 @@ func queueHas(w *browsertest.Window, tickets int) {
 func TestDeskExample(t *testing.T) {
 	browsertest.Need(t)
 	t.Parallel()
-	url := startDesk(t)
+	url, data := startDesk(t)
 	maya, tom := browsertest.OpenLight(t, "maya", url+"/agent/maya"), browsertest.OpenLight(t, "tom", url+"/agent/tom")
 	first, second := browsertest.OpenLight(t, "first", url), browsertest.OpenLight(t, "second", url)
 	press := func(w *browsertest.Window, label string) { w.ClickOn(inWidget("[data-testid=bot-button]", label)) }
@@ -68,9 +101,10 @@ func TestDeskExample(t *testing.T) {
 	first.Until("lose the first buttons", "!%s", inWidget("[data-testid=bot-button]", "Where is"))
 	press(first, "Talk to a person")
 	widgetShows(first, ".row.system", "A person will be with you")
+	sayInWidget(first, "/take it") // a visitor has no commands, so this is a message
+	widgetShows(first, ".row.sent", "/take it")
+	first.Run(chromedp.Navigate(url + "/shipping")) // the panel stays open
 	sayInWidget(first, "My parcel is lost")
-	runCommand(first, "/close")
-	widgetShows(first, "[data-testid=bot-answer]", "Only agents")
 	second.ClickOn(inWidget(".launcher", ""))
 	press(second, "Talk to a person")
 
@@ -100,7 +134,7 @@ func TestDeskExample(t *testing.T) {
 
 	// New connections lack the closed ticket until it is shown.
 	first.Run(browsertest.OnNewDocument(`if (location.search) document.addEventListener("readystatechange", () => {
-		document.querySelector("klatch-chat").outerHTML = '<klatch-inbox launcher token-url="/token"></klatch-inbox>' }, { once: true })`), chromedp.Navigate(url+"/?inbox"))
+		document.querySelector("klatch-chat").outerHTML = '<klatch-inbox launcher token-url="/token"></klatch-inbox><klatch-chat count="own" hidden></klatch-chat>' }, { once: true })`), chromedp.Navigate(url+"/?inbox"))
 	first.Until("count the last words while it is hidden", `document.querySelector("klatch-inbox").unread > 0`)
 	first.Run(chromedp.Navigate(url))
 	first.ClickOn(inWidget(".launcher", ""))
@@ -115,4 +149,13 @@ func TestDeskExample(t *testing.T) {
 	widgetShows(tom, ".row", "another one")
 	tom.Until("learn the key", `key.startsWith("ticket-")`)
 	(&shopper{Window: tom}).screenshot("desk-closed", 1100, 720, "dark")
+
+	// The closing message leads to a new ticket, which the next page shows too.
+	first.ClickOn(inWidget(".row a", "new conversation"))
+	widgetShows(first, "[data-testid=bot-button]", "Where is my order?")
+	first.Run(chromedp.Navigate(url + "/shipping"))
+	press(first, "Talk to a person")
+	queueHas(tom, 3)
+
+	visitInCrowd(t, url, data)
 }

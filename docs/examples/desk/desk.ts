@@ -17,10 +17,18 @@ await backend.request("POST", "/admin/users", { sub: "assistant", display_name: 
 const bot = createClient({ url, token: () => sign("assistant"), archived: false }); // it needs no closed tickets
 const human = { label: "Talk to a person", value: "human" };
 
-/** Both requests may be repeated. */
-export async function openTicket(visitor: string): Promise<void> {
-  const room = await backend.request<{ id: string; last: unknown }>("POST", "/admin/rooms", { key: `ticket-${visitor}`, title: "Support", members: [`sub:${visitor}`, "sub:assistant"] });
+const ticketCounts = new Map<string, number>(); // by visitor; a real desk keeps this in its database
+
+/** Returns the room of a visitor's latest ticket, or "" if they have never opened the chat. */
+export const latestTicket = (visitor: string): string => (ticketCounts.has(visitor) ? `key:ticket-${visitor}-${ticketCounts.get(visitor)}` : "");
+
+/** Returns the visitor's open ticket, and creates it if necessary. Both requests may be repeated, so two tabs get the same ticket. */
+export async function openTicket(visitor: string, number = ticketCounts.get(visitor) ?? 1): Promise<string> {
+  const room = await backend.request<{ id: string; last: unknown; archived?: boolean }>("POST", "/admin/rooms", { key: `ticket-${visitor}-${number}`, title: "Support", members: [`sub:${visitor}`, "sub:assistant"] });
+  if (room.archived) return openTicket(visitor, number + 1);
   if (!room.last) await bot.send(room.id, { body: "Hello! How can we help?", buttons: [{ label: "Where is my order?", value: "order" }, human], nonce: "hello" });
+  ticketCounts.set(visitor, number);
+  return latestTicket(visitor);
 }
 
 /** Stands in for a language model. */
@@ -44,7 +52,7 @@ bot.onInteraction(async (i) => {
     await i.update({ buttons: [] });
     if (await isHandedOver(i.room)) return "Our team already has this conversation.";
     if (i.button === "order") return void answer(i.room, i.id);
-    for (const sub of agents.keys()) await backend.request("PUT", `/admin/rooms/${i.room}/members/sub:${sub}`, { role: "member" });
+    for (const sub of agents.keys()) await backend.request("PUT", `/admin/rooms/${i.room}/members/sub:${sub}`, { role: "moderator" });
     await change({ data: { agent: null } });
     await announce("A person will be with you shortly.");
   } else if (!agent) {
@@ -53,10 +61,13 @@ bot.onInteraction(async (i) => {
     await change({ data: { agent } });
     await announce(`${i.user.display_name} has joined.`);
   } else {
-    await announce("Thanks for writing to us!");
+    await announce("Thanks for writing to us! If you need anything else, [start a new conversation](/?new-ticket).");
     await change({ archived: true });
   }
 });
 
-await bot.api.setCommands([{ name: "take", description: "Assign this ticket to me" }, { name: "close", description: "Close this ticket" }]);
+await bot.api.setCommands([
+  { name: "take", description: "Assign this ticket to me", role: "moderator" }, // visitors are ordinary members
+  { name: "close", description: "Close this ticket", role: "moderator" },
+]);
 await bot.connect();

@@ -1,4 +1,4 @@
-// The two pages, and their tokens. Agents do not sign in to this demo, so it listens only on loopback.
+// The pages of visitors and agents, and their tokens. Agents do not sign in to this demo, so it listens only on loopback.
 
 import { createHash, randomUUID } from "node:crypto";
 import { serve } from "@hono/node-server";
@@ -6,10 +6,10 @@ import { serveStatic } from "@hono/node-server/serve-static";
 import { Hono, type Context } from "hono";
 import { deleteCookie, getCookie, setCookie } from "hono/cookie";
 import { html } from "hono/html";
-import { agents, openTicket, sign, url } from "./desk.ts";
+import { agents, latestTicket, openTicket, sign, url } from "./desk.ts";
 
 function page(c: Context, title: string, body: unknown) {
-  c.header("Content-Security-Policy", `default-src 'self'; script-src ${url}; connect-src 'self' ${url} ${url.replace("http", "ws")}; img-src 'self' ${url} blob: data:; media-src ${url} blob:`);
+  c.header("Content-Security-Policy", `default-src 'self'; script-src 'self' ${url}; connect-src 'self' ${url} ${url.replace("http", "ws")}; img-src 'self' ${url} blob: data:; media-src ${url} blob:`);
   return c.html(html`<!doctype html><html lang="en"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${title}</title>
     <link rel="icon" href="data:,"><link rel="stylesheet" href="/desk.css"><script type="module" src="${url}/widget.js"></script><main><h1>${title}</h1>${body}</main>`);
 }
@@ -23,16 +23,23 @@ function visitorOf(c: Context): string {
 
 const app = new Hono();
 app.get("/desk.css", serveStatic({ path: "desk.css" }));
-app.get("/", (c) => page(c, "Second Spin", html`<p>Questions about an order? Open the chat in the corner.</p>
-  <form method="post" action="/forget"><button>Become another visitor</button></form>
-  <klatch-chat launcher layout="bubbles" token-url="/token" room="key:ticket-${visitorOf(c)}"></klatch-chat>`));
+app.get("/visitor.js", serveStatic({ path: "dist/visitor.js" }));
+app.on("GET", ["/", "/shipping"], (c) => {
+  const ticket = latestTicket(visitorOf(c)); // without a token-url the widget does not connect, so a page view creates nothing
+  return page(c, c.req.path === "/" ? "Second Spin" : "Shipping", html`<nav><a href="/">Home</a><a href="/shipping">Shipping</a></nav>
+    <p>Questions about an order? Open the chat in the corner.</p>
+    <form method="post" action="/forget"><button>Become another visitor</button></form>
+    <klatch-chat launcher keep-open layout="bubbles" token-url="${ticket && "/token"}" room="${ticket}"></klatch-chat>
+    <script type="module" src="/visitor.js"></script>`);
+});
+app.post("/ticket", async (c) => c.text(await openTicket(visitorOf(c))));
 app.post("/forget", (c) => {
   deleteCookie(c, "visitor");
   return c.redirect("/", 303);
 });
 app.get("/token", async (c) => {
   const visitor = visitorOf(c);
-  await openTicket(visitor);
+  if (!latestTicket(visitor)) return c.text("Open the chat first.", 401);
   return c.text(await sign(visitor, `Visitor ${visitor.slice(0, 4).toUpperCase()}`));
 });
 

@@ -6,6 +6,7 @@ if [ ! -d node_modules/@klatch/client ]; then # it is not on npm
 	[ -d ../../../web/node_modules ] || npm --prefix ../../../web ci -w client
 	npm install --no-save "./$(npm pack --silent ../../../web/client)"
 fi
+node_modules/.bin/tsc --ignoreConfig --strict --skipLibCheck --module nodenext --outDir dist visitor.ts
 
 KLATCH_DATA=$(mktemp -d) KLATCH_AUTH_JWT_SECRET=$(head -c 32 /dev/urandom | base64)
 export KLATCH_DATA KLATCH_AUTH_JWT_SECRET PORT=${PORT:-3000} KLATCH_ADDR=${KLATCH_ADDR:-127.0.0.1:8080}
