@@ -168,3 +168,45 @@ func (p *Edited) Replaces(version ID, old *Edited, oldVersion ID) bool {
 	}
 	return version.Compare(oldVersion) > 0
 }
+
+// target loads a message that the caller wants to change, and checks that they may: as its
+// author, or because they may change the messages of others.
+func (e *Engine) target(who *Identity, room, id ID, own, others action) (Message, error) {
+	m, err := e.Message(who, room, id)
+	if err != nil {
+		return m, err
+	}
+	if m.Deleted {
+		return m, ErrNotFound
+	}
+	err = ErrForbidden
+	if m.User == who.User {
+		_, _, err = e.Enter(who, room, own)
+	}
+	if err != nil && others != nobody {
+		_, _, err = e.Enter(who, room, others)
+	}
+	return m, err
+}
+
+// nobody marks an action that only the author may do.
+const nobody action = -1
+
+// Delete permanently hides the content of a message.
+func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
+	m, err := e.target(who, room, id, ActDeleteOwn, ActDeleteOthers)
+	if err != nil {
+		return Receipt{}, err
+	}
+	if m.User != who.User {
+		ctx = Auditing(ctx, who, AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
+	}
+	return e.Write(ctx, func(b *Batch) error {
+		if hook := Slot[func(*Batch, ID, MessageRef) error](e).Load(); hook != nil && m.User == who.User { // feature.WithdrawalHook
+			if err := (*hook)(b, who.User, MessageRef{room, id}); err != nil {
+				return err
+			}
+		}
+		return b.AppendEnd(m, &Event{Kind: KindDeleted, Room: room, User: who.User, Payload: &Deleted{Message: id}})
+	})
+}

@@ -6,6 +6,9 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
+// MaxPage is the maximum number of items in a page.
+const MaxPage = 200
+
 // fit shortens a page of a range to pagesize.Max. It keeps the messages that are nearest to where the
 // range starts, and sets the cursors that lead to the others.
 func (p Page) fit(r Range) Page {

@@ -3,18 +3,11 @@ package core
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
-
-// nonceWindow is how long a repeated nonce returns its first message (I7).
-const nonceWindow = 24 * time.Hour
-
-// MaxPage is the maximum number of items in a page.
-const MaxPage = 200
 
 // NewMessage is a message to post.
 type NewMessage struct {
@@ -266,125 +259,4 @@ func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event,
 	ev = &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}
 	ev.Data, err = e.store.EncodePayload(p)
 	return ev, err
-}
-
-var errNonceTaken = &Error{
-	Code:    CodeConflict,
-	Message: "you have posted another message with this nonce to this room within the last day: give each message its own nonce",
-	Fields:  []FieldError{{"nonce", "taken"}},
-}
-
-// firstOf returns the message that a post repeats, as its author sees it, if there is one. If
-// the user has given its nonce to another message of the room, it returns errNonceTaken.
-// sameBody says whether a repeat must have the stored body.
-func (e *Engine) firstOf(b *Batch, ev *Event, sameBody bool) (*Message, error) {
-	n := ev.Payload.(*Posted)
-	refs, _, err := b.Tx.Nonce(ev.User, n.Nonce)
-	refs = inRoom(refs, ev.Room)
-	if err != nil || len(refs) == 0 {
-		return nil, err
-	}
-	last := refs[len(refs)-1]
-	now := max(Time(b.k.clock.now().UnixMilli()), last.Message.Time())
-	if now.Std().Sub(last.Message.Time().Std()) >= nonceWindow {
-		return nil, nil
-	}
-	m, err := b.Tx.Message(last.Room, last.Message, ev.User)
-	if err != nil {
-		return nil, err
-	}
-	switch p, err := b.Tx.Posted(last.Room, last.Message); {
-	case errors.Is(err, errors.ErrUnsupported): // then every post with the nonce counts as a repetition
-	case err != nil:
-		return nil, err
-	case !repeats(n, p, &m, sameBody):
-		return nil, errNonceTaken
-	case p.Writer != "": // an older node stores no writer
-		if err := e.streams.admitWriter(b, &m, p.Writer, n.Writer); err != nil {
-			return nil, err
-		}
-	}
-	return &m, b.dropBlockedReactions(&m)
-}
-
-// repeats reports whether a new post equals the first one, which is now the message m. What erasure
-// may have blanked in the first one equals anything.
-func repeats(n, first *Posted, m *Message, sameBody bool) bool {
-	body := !sameBody || first.Body == n.Body || first.Body == "" && (m.Deleted || m.EditedAt != 0)
-	data := first.Data == n.Data || first.Data == "" && (m.Deleted || len(m.Data) > 0)
-	files := slices.Equal(first.Files, n.Files) || m.Deleted && (len(first.Files) == 0 || first.Files[0].Hash.IsZero() && first.Files[0].Name == "")
-	return body && data && files && first.ReplyTo == n.ReplyTo && first.Stream == n.Stream && first.ThreadOnly == n.ThreadOnly
-}
-
-// inRoom returns the messages of one room. It reuses refs.
-func inRoom(refs []MessageRef, room ID) []MessageRef {
-	return slices.DeleteFunc(refs, func(r MessageRef) bool { return r.Room != room })
-}
-
-// target loads a message that the caller wants to change, and checks that they may: as its
-// author, or because they may change the messages of others.
-func (e *Engine) target(who *Identity, room, id ID, own, others action) (Message, error) {
-	m, err := e.Message(who, room, id)
-	if err != nil {
-		return m, err
-	}
-	if m.Deleted {
-		return m, ErrNotFound
-	}
-	err = ErrForbidden
-	if m.User == who.User {
-		_, _, err = e.Enter(who, room, own)
-	}
-	if err != nil && others != nobody {
-		_, _, err = e.Enter(who, room, others)
-	}
-	return m, err
-}
-
-// nobody marks an action that only the author may do.
-const nobody action = -1
-
-// Delete permanently hides the content of a message.
-func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
-	m, err := e.target(who, room, id, ActDeleteOwn, ActDeleteOthers)
-	if err != nil {
-		return Receipt{}, err
-	}
-	if m.User != who.User {
-		ctx = Auditing(ctx, who, AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
-	}
-	return e.Write(ctx, func(b *Batch) error {
-		if hook := Slot[func(*Batch, ID, MessageRef) error](e).Load(); hook != nil && m.User == who.User { // feature.WithdrawalHook
-			if err := (*hook)(b, who.User, MessageRef{room, id}); err != nil {
-				return err
-			}
-		}
-		return b.AppendEnd(m, &Event{Kind: KindDeleted, Room: room, User: who.User, Payload: &Deleted{Message: id}})
-	})
-}
-
-// MarkRead moves the caller's read marker forward to a message. It never moves backwards. It also
-// reads the messages up to that one which the caller has marked as unread.
-func (e *Engine) MarkRead(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
-	return e.MoveMarker(ctx, who, room, id, false)
-}
-
-// MoveMarker is MarkRead. With keepMark, what the caller has marked as unread stays so.
-func (e *Engine) MoveMarker(ctx context.Context, who *Identity, room, id ID, keepMark bool) (Receipt, error) {
-	if _, _, err := e.Enter(who, room, ActSignal); err != nil {
-		return Receipt{}, err
-	}
-	if _, err := e.store.Message(room, id, ID{}); err != nil {
-		return Receipt{}, err
-	}
-	return e.Write(ctx, func(b *Batch) error {
-		marker, err := b.k.store.Marker(room, who.User)
-		if err == nil && !keepMark {
-			err = b.advanceMark(room, who.User, id, marker)
-		}
-		if err != nil || marker.Compare(id) >= 0 {
-			return err
-		}
-		return b.Append(&Event{Kind: KindRead, Room: room, User: who.User, Payload: &Read{Message: id}})
-	})
 }
