@@ -139,3 +139,30 @@ func TestReleasedLinks(t *testing.T) {
 		}
 	}
 }
+
+// The package comment of a large flat package maps its files. The map has every file, and no other names.
+func TestFileMaps(t *testing.T) {
+	for _, dir := range []string{"internal/core", "storage", "cluster", "bench", "cli/node"} {
+		comment, err := os.ReadFile(dir + "/doc.go")
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, section, _ := strings.Cut(string(comment), "// # Files")
+		section, _, _ = strings.Cut(section, "// # ")
+		mapped := []string{dir + "/doc.go"}
+		for _, list := range regexp.MustCompile(`:[^.]*`).FindAllString(section, -1) {
+			for _, prefix := range regexp.MustCompile(`\w+`).FindAllString(list, -1) {
+				files, _ := filepath.Glob(dir + "/" + prefix + "*.go")
+				if mapped = append(mapped, files...); len(files) == 0 {
+					t.Errorf("%s/doc.go names %s, but no file starts with that", dir, prefix)
+				}
+			}
+		}
+		files, _ := filepath.Glob(dir + "/*.go")
+		for _, file := range files {
+			if !strings.HasSuffix(file, "_test.go") && !slices.Contains(mapped, file) {
+				t.Errorf("%s/doc.go does not say what %s is for", dir, file)
+			}
+		}
+	}
+}

@@ -20,6 +20,22 @@
 // When it falls behind its own schedule it says so (Result.Late): such a run
 // measures the generator.
 //
+// # Files
+//
+// Each name stands for the files that start with it.
+//
+//   - Setting up a run: config, run, server, certificate, fill, texts.
+//   - The protocols of the servers: protocol, klatch, socketio, frame, tls.
+//   - WebSocket clients and their event loops: client, fleet, loop, sleep.
+//   - HTTP clients: caller, crew.
+//   - Posting, and checking each delivery: load, mark, sequence, tally, refusals.
+//   - The simulated company: company.
+//   - Scenarios that read history: history, pages, reader, writer, newest.
+//   - Scenarios of connections: idle, storm.
+//   - Finding the highest rate: findmax, search, curve.
+//   - Measuring CPU and memory: usage, meter, proc, sources.
+//   - Output: result, table, report.
+//
 // # Messages and clients
 //
 // Bodies have 200 bytes of text from bench/corpus: generated words in five languages, with the frequencies

@@ -2,6 +2,19 @@
 // several dozen. It implements engine.Peers on hashicorp/memberlist. All nodes are equal:
 // there is no leader.
 //
+// # Files
+//
+// Each name stands for the files that start with it.
+//
+//   - Starting and stopping: cluster, config, engine_peers, readiness, leave.
+//   - Finding and remembering members: members, roster, predecessors, absence, alone.
+//   - A node's identity, and the origins that it writes under: identity, writer, history, floor.
+//   - Connections between nodes: transport, handshake, keys, link, tunnel.
+//   - Replicating events: replicator, tail, catchup, latest, write_concern.
+//   - Filling a new node: join, snapshot.
+//   - Other shared state: presence, consumers, clock.
+//   - Metrics and logs: stats, gossip_log, repeated.
+//
 // # Guarantees
 //
 //   - Every event reaches every node that is reachable, directly or through others, however

@@ -2,6 +2,21 @@
 // log of events and the views that are derived from it. Ristretto caches the records and
 // newest pages that are read often.
 //
+// # Files
+//
+// Each name stands for the files that start with it.
+//
+//   - Opening and closing a store: store, open, options, directory, errors, work, metrics.
+//   - The format on disk: keys, codec, comparer, table_file.
+//   - Writing events, and deriving views from them: tx, log, view, recent_uploads.
+//   - Reading history: view_history, cache_newest, cache_page.
+//   - Other queries and their caches: read, expiry_read, cache.
+//   - Indexes: search, activity, thread, room_index.
+//   - Removing content from the disk: erase, compact.
+//   - Copying a store: snapshot, export, import.
+//   - Full and failing disks: backpressure, ballast, guard, wal, manifest.
+//   - Finding and repairing damage: check, rebuild, dump.
+//
 // # Guarantees
 //
 // A batch that Commit has acknowledged has been synced, and survives a crash whole (I1).

@@ -2,6 +2,27 @@
 // each message takes through a node. Package engine is its public facade, and the packages in
 // internal/features build on it. Nothing that it exports is a promise, unless the facade has it.
 //
+// # Files
+//
+// Each name stands for the files that start with it.
+//
+//   - Starting, stopping and observing an engine: engine, tuning, drain, health, stats, slot.
+//   - The values that all parts share: types, event, id, clock, position, errors, validate.
+//   - The contracts with the disk and the cluster: store, peers.
+//   - Writing events to the log: commit, writer, import, expiry.
+//   - Sending events to live sessions: hub, notice.
+//   - Opening a session, and sending what it missed: session, resume, cursor.
+//   - Posting and changing messages: messages_post, messages_nonce, messages_hook, messages_system,
+//     messages_edit, messages_reactions, stream.
+//   - Reading history: messages_read, messages_page, messages_outline.
+//   - What belongs to a message: threads, mentions, tally, files, app_data.
+//   - What a user has read, and what concerns them: markers, concern.
+//   - Rooms and people: rooms, users, names, presence, signals.
+//   - Tokens and accounts: auth, first_account, suspension.
+//   - Rights and moderation: permissions, rules, settings, admin, app_mode, guests, bans, blocks, audit.
+//   - Limiting, delaying and caching requests: rate, read_turns, wait_caught_up, cache.
+//   - What features build on: records, consumer, majority.
+//
 // # Data flow
 //
 // A protocol package (realtime, api) decodes a request and calls a method of this package.
