@@ -42,7 +42,7 @@ var star = []room{
 		reason: "the core, the store and the features must recognise a line alike: it knows none of them"},
 	{dir: "internal/lifecycle", std: true,
 		reason: "the core, the features and an offline restore read the same declarations"},
-	{dir: "internal/restore/roomcopy", may: []string{"engine", "storage", "internal/core", "internal/lifecycle"},
+	{dir: "internal/restore/roomcopy", may: []string{"storage", "internal/core", "internal/lifecycle"},
 		reason: "a room's copy knows no feature: its caller passes the declarations"},
 	{dir: "internal/tools/apilist",
 		reason: "the list of the API reads source code: it imports no part of klatch"},
@@ -125,23 +125,24 @@ var star = []room{
 		reason: "it builds a network: it knows no part of klatch"},
 	{dir: "internal/lib/weborigin", std: true,
 		reason: "the settings and the API must read an origin alike: it knows neither"},
-	{dir: "engine", may: []string{"internal/core", "internal/features", "internal/lib/histogram", "internal/lib/password", "internal/lib/background", "internal/feature", "internal/lib/ratelimit"}, std: true,
+	{dir: "engine", may: []string{"engine/internal/origin", "internal/core", "internal/features", "internal/lib/histogram", "internal/lib/password", "internal/lib/background", "internal/feature", "internal/lib/ratelimit"}, std: true,
 		reason: "the facade only forwards to the core and to features, so that it can be embedded"},
 	{dir: "engine/internal/buffers",
 		reason: "REST and the sockets reuse and compress the bytes of responses alike: it knows neither"},
-	{dir: "engine/socket", may: []string{"engine", "internal/lib/background"},
+	{dir: "engine/internal/origin", std: true, reason: library},
+	{dir: "engine/socket", may: []string{"engine/internal/origin", "internal/core", "internal/lib/background"},
 		reason: "a socket carries any protocol: it knows none of them"},
-	{dir: "engine/realtime", may: []string{"engine/internal/buffers", "internal/jsonout", "internal/lib/pagesize", "internal/lib/recent", "internal/text/surrogate", "engine", "engine/socket", "engine/socketio", "internal/feature", "internal/features", "internal/core", "internal/lib/background"},
+	{dir: "engine/realtime", may: []string{"engine/internal/origin", "engine/internal/buffers", "internal/jsonout", "internal/lib/pagesize", "internal/lib/recent", "internal/text/surrogate", "engine", "engine/socket", "engine/socketio", "internal/feature", "internal/features", "internal/core", "internal/lib/background"},
 		reason: "realtime is klatch's own protocol, over bare sockets and over Socket.IO, which carry it; it knows no disk and no other protocol"},
-	{dir: "engine/socketio", may: []string{"engine", "engine/socket"},
+	{dir: "engine/socketio", may: []string{"internal/core", "engine/socket"},
 		reason: "Socket.IO is a library of its own: it carries any protocol and knows none of them"},
 	{dir: "engine/socketio/redisadapter", may: []string{"engine/socketio"},
 		reason: "the Redis adapter is kept apart, so that programs which import only Socket.IO do not link a Redis client"},
-	{dir: "engine/api", may: []string{"engine/internal/buffers", "internal/jsonout", "internal/lib/pagesize", "internal/text/surrogate", "engine", "internal/lib/jsonid", "internal/lib/weborigin", "internal/feature", "internal/features", "internal/core", "internal/lib/background"},
+	{dir: "engine/api", may: []string{"engine/internal/origin", "engine/internal/buffers", "internal/jsonout", "internal/lib/pagesize", "internal/text/surrogate", "engine", "internal/lib/jsonid", "internal/lib/weborigin", "internal/feature", "internal/features", "internal/core", "internal/lib/background"},
 		reason: "REST needs no socket and no disk: what else it serves, cli hands to it"},
 	{dir: "engine/client",
 		reason: "the client sees only the wire: what it needs from the server's insides is missing from the protocol"},
-	{dir: "storage", may: []string{"internal/jsonout", "internal/text/eventline", "internal/lifecycle", "internal/restore/roomcopy", "internal/lib/pagesize", "engine", "internal/text/fold", "internal/core", "internal/lib/background", "internal/lib/retry"},
+	{dir: "storage", may: []string{"internal/jsonout", "internal/text/eventline", "internal/lifecycle", "internal/restore/roomcopy", "internal/lib/pagesize", "internal/text/fold", "internal/core", "internal/lib/background", "internal/lib/retry"},
 		reason: "the disk serves the engine's Store contract and knows nobody else"},
 	{dir: "cluster", may: []string{"engine", "engine/socket", "internal/lib/parts", "internal/core", "internal/lib/retry", "internal/restore/rewindmark"},
 		reason: "the cluster serves the engine's Peers contract; its links borrow the socket's outbox and nothing else"},
@@ -257,8 +258,62 @@ func TestStar(t *testing.T) {
 	if len(g) == 0 {
 		t.Fatal("found no packages: the star was not checked")
 	}
-	for _, v := range violations(g) {
+	for _, v := range append(violations(g), upwardImports(g)...) {
 		t.Error(v)
+	}
+}
+
+// layers lists directories from the bottom up. No package depends on a higher layer, even through a package
+// that is in no layer, such as the facade.
+var layers = [][]string{
+	{"internal/lib", "internal/text", "internal/lifecycle", "engine/client"},
+	{"internal/core"},
+	{"storage", "engine/socket", "engine/socketio", "internal/restore", "internal/feature", "internal/jsonout"},
+	{"internal/features"},
+	{"cluster", "engine/api", "engine/realtime"},
+	{"cli"},
+}
+
+// layerOf returns -1 for a package that is in no layer.
+func layerOf(pkg string) int {
+	return slices.IndexFunc(layers, func(dirs []string) bool {
+		return slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(pkg+"/", module+"/"+dir+"/") })
+	})
+}
+
+// upwardImports returns the chains of imports that lead from a layer to a higher one.
+func upwardImports(g graph) (chains []string) {
+	for start := range g {
+		layer, seen := layerOf(start), map[string]bool{}
+		var follow func(pkg, chain string)
+		follow = func(pkg, chain string) {
+			if layerOf(pkg) > layer {
+				chains = append(chains, strings.ReplaceAll(chain, module+"/", "")+": imports must point down")
+				return
+			}
+			for _, next := range g[pkg] {
+				if !seen[next] {
+					seen[next] = true
+					follow(next, chain+" > "+next)
+				}
+			}
+		}
+		if layer >= 0 {
+			follow(start, start)
+		}
+	}
+	slices.Sort(chains)
+	return chains
+}
+
+func TestIndirectImportIsFound(t *testing.T) {
+	got := upwardImports(graph{
+		module + "/storage": {module + "/engine"},
+		module + "/cluster": {module + "/engine"},
+		module + "/engine":  {"fmt", module + "/internal/core", module + "/internal/features/pins"},
+	})
+	if want := "storage > engine > internal/features/pins: imports must point down"; !slices.Equal(got, []string{want}) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -327,7 +382,8 @@ func TestStarBreaks(t *testing.T) {
 		{"the core on its facade", "internal/core", module + "/engine", "knows no feature"},
 		{"a feature on the facade", "internal/features/pins", module + "/engine", "no protocol"},
 		{"a library on the core", "internal/text/mentions", module + "/internal/core", "nothing of the chat"},
-		{"storage on engine", "storage", module + "/engine", ""},
+		{"storage on the core", "storage", module + "/internal/core", ""},
+		{"storage on the facade", "storage", module + "/engine", "Store contract"},
 		{"storage on a library", "storage", "github.com/cockroachdb/pebble/v2", ""},
 		{"storage on its own", "storage", module + "/storage/keys", ""},
 		{"storage sideways", "storage", module + "/cluster", "Store contract"},

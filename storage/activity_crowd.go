@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
@@ -26,11 +25,11 @@ func (t *Tx) updateCrowd(c *threadChange, old, h *threadHead) error {
 		t.note(t.set(threadKey(activityCrowdUser, c.room, c.root, p.user), p.entryKey(c, old.last)))
 	}
 	c.users = sortedIDs(c.users)
-	all := !old.crowd || c.allUsers || h.last.IsZero() || len(c.users) > maxParticipants || slices.Contains(c.users, engine.ID{})
+	all := !old.crowd || c.allUsers || h.last.IsZero() || len(c.users) > maxParticipants || slices.Contains(c.users, core.ID{})
 	if h.settleAll = h.settleAll || all; all || len(c.replies) > 0 {
 		t.s.settler.note(c.room, c.root)
-		t.note(t.set(pendingKey(engine.ID{}, c.room, c.root), threadEntry(c)))
-		c.users = slices.DeleteFunc(c.users, func(user engine.ID) bool { // those whom the next pass surely covers
+		t.note(t.set(pendingKey(core.ID{}, c.room, c.root), threadEntry(c)))
+		c.users = slices.DeleteFunc(c.users, func(user core.ID) bool { // those whom the next pass surely covers
 			return h.settleAll || t.overlay[string(threadKey(threadUser, c.room, c.root, user))] != nil
 		})
 	}
@@ -43,7 +42,7 @@ func (t *Tx) updateCrowd(c *threadChange, old, h *threadHead) error {
 // reachesRoom reports whether a thread is in a direct room, and whether a live reply has @room.
 func (t *Tx) reachesRoom(c *threadChange) (direct, everyone bool, err error) {
 	room, err1 := readRoomRecord(t, c.room)
-	v, err2 := t.get(threadKey(threadOfUser, engine.ID{}, c.room, c.root))
+	v, err2 := t.get(threadKey(threadOfUser, core.ID{}, c.room, c.root))
 	n, err3 := parseCount(v)
 	return room.Direct.Value, n > 0, errors.Join(err1, err2, err3)
 }
@@ -54,7 +53,7 @@ func (t *Tx) settleUsers(c *threadChange, h *threadHead) error {
 	if err != nil {
 		return err
 	}
-	var replies []engine.Reply // newest first; read once, and only if somebody is behind
+	var replies []core.Reply // newest first; read once, and only if somebody is behind
 	for _, user := range c.users {
 		p, joined := participant{user: user}, neverJoined
 		involved, err := t.get(threadKey(threadOfUser, user, c.room, c.root))
@@ -64,7 +63,7 @@ func (t *Tx) settleUsers(c *threadChange, h *threadHead) error {
 		takesPart := involved != nil || direct
 		if !h.last.IsZero() && (takesPart || joined <= h.last.Time()) {
 			if t.note(t.loadParticipant(c, &p, direct, involved)); replies == nil && p.marker.Compare(h.last) < 0 {
-				t.note(t.liveReplies(c, c.users, func(r engine.Reply) bool { replies = append(replies, r); return len(replies) < core.UnreadReplySteps }))
+				t.note(t.liveReplies(c, c.users, func(r core.Reply) bool { replies = append(replies, r); return len(replies) < core.UnreadReplySteps }))
 			}
 			p.countInCrowd(replies, joined, takesPart)
 		}
@@ -74,20 +73,20 @@ func (t *Tx) settleUsers(c *threadChange, h *threadHead) error {
 }
 
 // countInCrowd counts the backlog. An unread @room leaves it uncounted, so that later replies need not change the entry.
-func (p *participant) countInCrowd(replies []engine.Reply, joined engine.Time, takesPart bool) {
+func (p *participant) countInCrowd(replies []core.Reply, joined core.Time, takesPart bool) {
 	for _, r := range replies {
 		member := r.ID.Time() >= joined
 		if !member && !takesPart || !p.add(r) {
 			return
 		}
-		if member && r.ThreadOnly && !r.ID.Origin().Imported() && core.HasID(r.Mentions, engine.ID{}) {
+		if member && r.ThreadOnly && !r.ID.Origin().Imported() && core.HasID(r.Mentions, core.ID{}) {
 			p.backlog = backlog{replies: core.UnreadReplySteps}
 			return
 		}
 	}
 }
 
-func (t *Tx) setCrowdEntry(c *threadChange, p *participant, last engine.ID) error {
+func (t *Tx) setCrowdEntry(c *threadChange, p *participant, last core.ID) error {
 	var now []byte
 	if p.needsEntry() {
 		now = p.entryKey(c, last)
@@ -107,12 +106,12 @@ func (t *Tx) setCrowdEntry(c *threadChange, p *participant, last engine.ID) erro
 	return t.set(k, now)
 }
 
-const neverJoined = engine.Time(math.MaxInt64)
+const neverJoined = core.Time(math.MaxInt64)
 
 // joinedAt returns the time from which @room means a user. It avoids the cache, which not every batch invalidates.
-func (t *Tx) joinedAt(room, user engine.ID) engine.Time {
+func (t *Tx) joinedAt(room, user core.ID) core.Time {
 	role, err := readRole(t, room, user)
-	if t.note(err); role == engine.RoleNone {
+	if t.note(err); role == core.RoleNone {
 		return neverJoined
 	}
 	joined, err := core.JoinedAt(t, room, user)
@@ -121,7 +120,7 @@ func (t *Tx) joinedAt(room, user engine.ID) engine.Time {
 }
 
 // changeJoined notes that joinedAt may have changed.
-func (t *Tx) changeJoined(room, user engine.ID) {
+func (t *Tx) changeJoined(room, user core.ID) {
 	if t.s.threadRooms.has(room, hasEveryone) && t.s.threadRooms.has(room, hasReplies) {
 		t.joiners = append(t.joiners, idPair{room, user})
 	}
@@ -133,7 +132,7 @@ func (t *Tx) indexJoiners() {
 	if len(t.joiners) == 0 {
 		return
 	}
-	before, earliest := newTx(t.s, t.base), map[engine.ID]engine.Time{}
+	before, earliest := newTx(t.s, t.base), map[core.ID]core.Time{}
 	defer before.close()
 	for _, j := range t.joiners {
 		room, user := j.a, j.b
@@ -144,13 +143,13 @@ func (t *Tx) indexJoiners() {
 		if other, ok := earliest[room]; !ok || joined < other {
 			earliest[room] = joined
 		}
-		t.note(t.s.scanThreads(pendingPrefix(user, room), func(root engine.ID, _ []byte) { t.changeParticipant(user, room, root) }))
+		t.note(t.s.scanThreads(pendingPrefix(user, room), func(root core.ID, _ []byte) { t.changeParticipant(user, room, root) }))
 	}
 	t.joiners = nil
 	t.note(before.err)
 	for room, joined := range earliest {
-		since := mentionRange{room: room, after: engine.MakeID(engine.StampAt(joined.Std()), 0), before: lastPossibleID}
-		t.note(t.s.eachMention(since, nil, func(id, _ engine.ID) bool {
+		since := mentionRange{room: room, after: core.MakeID(core.StampAt(joined.Std()), 0), before: lastPossibleID}
+		t.note(t.s.eachMention(since, nil, func(id, _ core.ID) bool {
 			m, err := t.message(room, id)
 			if t.note(err); err == nil && m.involved() != nil {
 				t.changeThread(room, m.posted.ReplyTo).allUsers = true

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
@@ -22,14 +21,14 @@ const (
 )
 
 type threadHead struct {
-	last          engine.ID
+	last          core.ID
 	direct, crowd bool
 	settleAll     bool // users who are not participants may have wrong entries too
 	participants  []participant
 }
 
 type participant struct {
-	user, marker engine.ID
+	user, marker core.ID
 	follows      bool
 	backlog
 	stale bool // the backlog must be counted again; not stored
@@ -44,7 +43,7 @@ type backlog struct {
 }
 
 // add adds a reply to the backlog. It returns false if the user has seen it, and so all before it.
-func (p *participant) add(r engine.Reply) bool {
+func (p *participant) add(r core.Reply) bool {
 	switch {
 	case r.User == p.user || r.ID.Compare(p.marker) <= 0:
 		return false
@@ -55,8 +54,8 @@ func (p *participant) add(r engine.Reply) bool {
 	case !r.ThreadOnly:
 		p.inRoom = true
 	default:
-		if p.threadOnly = min(p.threadOnly+1, engine.UnreadLimit); core.HasID(r.Mentions, p.user) {
-			p.mentions = min(p.mentions+1, engine.UnreadLimit)
+		if p.threadOnly = min(p.threadOnly+1, core.UnreadLimit); core.HasID(r.Mentions, p.user) {
+			p.mentions = min(p.mentions+1, core.UnreadLimit)
 		}
 	}
 	p.replies++
@@ -70,23 +69,23 @@ func (p *participant) unread() core.Counts {
 	return core.Counts{Unread: int(p.mentions), Mentions: int(p.mentions)}
 }
 
-func (h *threadHead) find(user engine.ID) (int, bool) {
-	return slices.BinarySearchFunc(h.participants, user, func(p participant, user engine.ID) int { return p.user.Compare(user) })
+func (h *threadHead) find(user core.ID) (int, bool) {
+	return slices.BinarySearchFunc(h.participants, user, func(p participant, user core.ID) int { return p.user.Compare(user) })
 }
 
-func pendingPrefix(user engine.ID, ids ...engine.ID) []byte {
+func pendingPrefix(user core.ID, ids ...core.ID) []byte {
 	return appendIDs(threadPrefix(activityEntry, user), sectionPending, ids...)
 }
 
-func pendingKey(user, room, root engine.ID) []byte {
+func pendingKey(user, room, root core.ID) []byte {
 	return append(pendingPrefix(user, room, root), noSuffix)
 }
 
-func orderedKey(user, message engine.ID, kind byte) []byte {
+func orderedKey(user, message core.ID, kind byte) []byte {
 	return append(appendIDs(threadPrefix(activityEntry, user), sectionOrdered, invertedID(message)), kind, noSuffix)
 }
 
-func invertedID(id engine.ID) engine.ID {
+func invertedID(id core.ID) core.ID {
 	for i := range id {
 		id[i] = ^id[i]
 	}
@@ -99,7 +98,7 @@ func (p *participant) isPending() bool {
 
 func (p *participant) needsEntry() bool { return p.follows || p.isPending() }
 
-func (p *participant) entryKey(c *threadChange, last engine.ID) []byte {
+func (p *participant) entryKey(c *threadChange, last core.ID) []byte {
 	if p.isPending() {
 		return pendingKey(p.user, c.room, c.root)
 	}
@@ -110,7 +109,7 @@ func threadEntry(c *threadChange) []byte {
 	return append(append(make([]byte, 0, 3*idSize+stateSize), c.room[:]...), c.root[:]...)
 }
 
-func (p *participant) entry(c *threadChange, last engine.ID) []byte {
+func (p *participant) entry(c *threadChange, last core.ID) []byte {
 	return p.appendState(append(threadEntry(c), last[:]...))
 }
 
@@ -119,14 +118,14 @@ func parseActivity(k, v []byte) (e core.IndexedActivity, err error) {
 	if len(k) < idSize+3 || len(v) != 2*idSize && len(v) != 3*idSize+stateSize {
 		return e, errRecord
 	}
-	e.Room, e.Pending = engine.ID(v), k[0] == sectionPending
+	e.Room, e.Pending = core.ID(v), k[0] == sectionPending
 	if !e.Pending && k[1+idSize] == entryMention {
-		e.Message, e.Author = invertedID(engine.ID(k[1:])), engine.ID(v[idSize:])
+		e.Message, e.Author = invertedID(core.ID(k[1:])), core.ID(v[idSize:])
 		return e, nil
 	}
-	if e.Root = engine.ID(v[idSize:]); len(v) > 2*idSize {
+	if e.Root = core.ID(v[idSize:]); len(v) > 2*idSize {
 		p := parseState(v[3*idSize:])
-		e.Message, e.Marker, e.Following = engine.ID(v[2*idSize:]), p.marker, p.follows
+		e.Message, e.Marker, e.Following = core.ID(v[2*idSize:]), p.marker, p.follows
 		e.Counted, e.InRoom, e.OnlyHere = p.replies < core.UnreadReplySteps, p.inRoom, p.unread()
 	}
 	return e, nil
@@ -145,7 +144,7 @@ func (p *participant) appendState(dst []byte) []byte {
 }
 
 func parseState(v []byte) participant {
-	marker, v := engine.ID(v), v[idSize:]
+	marker, v := core.ID(v), v[idSize:]
 	return participant{marker: marker, follows: v[0] == 1, backlog: backlog{binary.BigEndian.Uint16(v[1:]), v[3], v[4], v[5] == 1}}
 }
 
@@ -165,10 +164,10 @@ func parseHead(v []byte) (h threadHead, err error) {
 	if len(v)%(idSize+stateSize) != headSize {
 		return h, errRecord
 	}
-	h = threadHead{last: engine.ID(v), direct: v[idSize] == 1, crowd: v[idSize+1]&1 != 0, settleAll: v[idSize+1]&2 != 0}
+	h = threadHead{last: core.ID(v), direct: v[idSize] == 1, crowd: v[idSize+1]&1 != 0, settleAll: v[idSize+1]&2 != 0}
 	for part := range slices.Chunk(v[headSize:], idSize+stateSize) {
 		p := parseState(part[idSize:])
-		p.user = engine.ID(part)
+		p.user = core.ID(part)
 		h.participants = append(h.participants, p)
 	}
 	return h, nil

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
@@ -44,14 +43,14 @@ const (
 
 // threadChange is what a batch has changed about a thread.
 type threadChange struct {
-	room, root engine.ID
-	replies    []engine.ID
-	users      []engine.ID // whose records or part in the thread have changed
-	rewritten  bool        // a reply was changed or removed
+	room, root core.ID
+	replies    []core.ID
+	users      []core.ID // whose records or part in the thread have changed
+	rewritten  bool      // a reply was changed or removed
 	allUsers   bool
 }
 
-func (t *Tx) changeThread(room, root engine.ID) *threadChange {
+func (t *Tx) changeThread(room, root core.ID) *threadChange {
 	c := t.threads[idPair{room, root}]
 	if c == nil {
 		if t.threads == nil {
@@ -63,13 +62,13 @@ func (t *Tx) changeThread(room, root engine.ID) *threadChange {
 	return c
 }
 
-func (t *Tx) changeParticipant(user, room, root engine.ID) {
+func (t *Tx) changeParticipant(user, room, root core.ID) {
 	c := t.changeThread(room, root)
 	c.users, t.movesParticipants = append(c.users, user), true
 }
 
 // changeThreadsOf notes that all threads of a room may have other participants.
-func (t *Tx) changeThreadsOf(room engine.ID) error {
+func (t *Tx) changeThreadsOf(room core.ID) error {
 	roots, err := t.s.ThreadsIn(room)
 	for _, root := range roots {
 		t.changeThread(room, root).allUsers = true
@@ -78,7 +77,7 @@ func (t *Tx) changeThreadsOf(room engine.ID) error {
 }
 
 // indexMention adds a mention. One of the whole room is only noted for its room.
-func (t *Tx) indexMention(target, room, message, author engine.ID) {
+func (t *Tx) indexMention(target, room, message, author core.ID) {
 	if target.IsZero() {
 		t.noteRoom(room, hasEveryone)
 	} else {
@@ -136,45 +135,45 @@ func (t *Tx) setHead(k []byte, h *threadHead) error {
 	return t.set(k, h.encode())
 }
 
-func sortedIDs(ids []engine.ID) []engine.ID {
-	slices.SortFunc(ids, engine.ID.Compare)
+func sortedIDs(ids []core.ID) []core.ID {
+	slices.SortFunc(ids, core.ID.Compare)
 	return slices.Compact(ids)
 }
 
 // lastReply returns the newest live reply after the batch, or zero.
-func (t *Tx) lastReply(c *threadChange, before engine.ID) (last engine.ID, err error) {
+func (t *Tx) lastReply(c *threadChange, before core.ID) (last core.ID, err error) {
 	if !c.rewritten && len(c.replies) == 0 {
 		return before, nil
 	}
 	if !c.rewritten {
 		return c.replies[len(c.replies)-1], nil
 	}
-	err = t.liveReplies(c, nil, func(r engine.Reply) bool { last = r.ID; return false })
+	err = t.liveReplies(c, nil, func(r core.Reply) bool { last = r.ID; return false })
 	return last, err
 }
 
 // changedReply returns one of c.replies.
-func (t *Tx) changedReply(c *threadChange, id engine.ID) (r engine.Reply, live bool) {
+func (t *Tx) changedReply(c *threadChange, id core.ID) (r core.Reply, live bool) {
 	return parseReply(id, t.overlay[string(threadKey(threadReply, c.room, c.root, id))])
 }
 
 // liveReplies is Store.LiveReplies with the changes of the batch.
-func (t *Tx) liveReplies(c *threadChange, users []engine.ID, yield func(engine.Reply) bool) error {
+func (t *Tx) liveReplies(c *threadChange, users []core.ID, yield func(core.Reply) bool) error {
 	i, more := len(c.replies)-1, true
-	downTo := func(id engine.ID) (changed bool) {
+	downTo := func(id core.ID) (changed bool) {
 		for ; more && i >= 0 && c.replies[i].Compare(id) >= 0; i-- {
 			r, live := t.changedReply(c, c.replies[i])
 			more, changed = !live || yield(r), c.replies[i] == id
 		}
 		return changed
 	}
-	err := t.s.LiveRepliesFor(users, c.room, c.root, func(r engine.Reply) bool {
+	err := t.s.LiveRepliesFor(users, c.room, c.root, func(r core.Reply) bool {
 		if !downTo(r.ID) && more {
 			more = yield(r)
 		}
 		return more
 	})
-	downTo(engine.ID{})
+	downTo(core.ID{})
 	return err
 }
 
@@ -195,7 +194,7 @@ func (t *Tx) addAllUsers(c *threadChange, h *threadHead) error {
 	if known := t.indexedRooms[c.room]; known != nil {
 		c.users = append(c.users, known.changed...)
 	}
-	return t.s.memberships(kindRoomMember, c.room, engine.ID{}, func(m engine.Membership) (bool, error) {
+	return t.s.memberships(kindRoomMember, c.room, core.ID{}, func(m core.Membership) (bool, error) {
 		c.users = append(c.users, m.Room)
 		return true, nil
 	})
@@ -236,15 +235,15 @@ func (t *Tx) loadParticipants(c *threadChange, h *threadHead) error {
 func (t *Tx) loadParticipant(c *threadChange, p *participant, direct bool, involved []byte) error {
 	key := c.room.String() + "/" + c.root.String()
 	read := func(typ string, into any) bool {
-		r, err := readRecord(t, p.user, engine.RecordSet{Type: typ, Key: key})
+		r, err := readRecord(t, p.user, core.RecordSet{Type: typ, Key: key})
 		t.note(ignoreNotFound(err))
 		return err == nil && json.Unmarshal([]byte(r.Value), into) == nil
 	}
-	var marker engine.ID
-	if read(engine.RecordThreadRead, &marker); marker != p.marker {
+	var marker core.ID
+	if read(core.RecordThreadRead, &marker); marker != p.marker {
 		p.marker, p.stale = marker, true
 	}
-	if read(engine.RecordThreadFollow, &p.follows) {
+	if read(core.RecordThreadFollow, &p.follows) {
 		return nil
 	}
 	replies, err := parseCount(involved)
@@ -267,7 +266,7 @@ func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
 		}
 	}
 	var stale []*participant
-	var users []engine.ID
+	var users []core.ID
 	for i := range h.participants {
 		if p := &h.participants[i]; p.stale || c.rewritten {
 			if p.backlog, p.stale = (backlog{}), false; p.marker.Compare(h.last) < 0 {
@@ -278,7 +277,7 @@ func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
 	if len(stale) == 0 {
 		return nil
 	}
-	return t.liveReplies(c, sortedIDs(users), func(r engine.Reply) bool {
+	return t.liveReplies(c, sortedIDs(users), func(r core.Reply) bool {
 		stale = slices.DeleteFunc(stale, func(p *participant) bool { return !p.add(r) || p.replies == core.UnreadReplySteps })
 		return len(stale) > 0
 	})

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
@@ -14,11 +13,11 @@ type activityIndex struct{ s *Store }
 
 func (x activityIndex) Complete() bool { return x.s.activityIndexed.Load() }
 
-func (x activityIndex) Unsettled(rooms []engine.ID, yield func(int, engine.ID)) error {
+func (x activityIndex) Unsettled(rooms []core.ID, yield func(int, core.ID)) error {
 	if x.Complete() && !x.s.settler.due.Load() {
 		return nil
 	}
-	return x.Scan(engine.ID{}, rooms, nil, engine.ID{}, func(room int, e core.IndexedActivity) bool { yield(room, e.Root); return true })
+	return x.Scan(core.ID{}, rooms, nil, core.ID{}, func(room int, e core.IndexedActivity) bool { yield(room, e.Root); return true })
 }
 
 func (x activityIndex) Settle() (complete bool, err error) {
@@ -30,11 +29,11 @@ func (x activityIndex) Settle() (complete bool, err error) {
 // maxSkippedEntries is how many entries of other rooms and blocked users a scan steps over before it gives up.
 const maxSkippedEntries = 1000
 
-func (x activityIndex) MayMentionEveryone(room engine.ID) bool {
+func (x activityIndex) MayMentionEveryone(room core.ID) bool {
 	return x.s.threadRooms.has(room, hasEveryone)
 }
 
-func (x activityIndex) Scan(user engine.ID, rooms []engine.ID, blocked core.BlockSet, from engine.ID, yield func(int, core.IndexedActivity) bool) error {
+func (x activityIndex) Scan(user core.ID, rooms []core.ID, blocked core.BlockSet, from core.ID, yield func(int, core.IndexedActivity) bool) error {
 	prefix := threadPrefix(activityEntry, user)
 	it, err := x.s.iter(prefix)
 	if err != nil {
@@ -49,12 +48,12 @@ func (x activityIndex) Scan(user engine.ID, rooms []engine.ID, blocked core.Bloc
 		if err != nil {
 			return done(it, err)
 		}
-		i, member := slices.BinarySearchFunc(rooms, e.Room, engine.ID.Compare)
+		i, member := slices.BinarySearchFunc(rooms, e.Room, core.ID.Compare)
 		switch {
 		case e.Pending && i == len(rooms) || !e.Pending && e.Message.Compare(from) > 0:
 			ok = it.SeekGE(orderedKey(user, from, entryThread))
 		case e.Pending && !member:
-			ok = it.SeekGE(pendingKey(user, rooms[i], engine.ID{}))
+			ok = it.SeekGE(pendingKey(user, rooms[i], core.ID{}))
 		case member && !blocked.Has(e.Author):
 			ok = yield(i, e) && it.Next()
 		case skipped == maxSkippedEntries:

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // settleDelay is the time before each pass over the unsettled crowds. The replies within it share one update.
@@ -20,12 +20,12 @@ type settler struct {
 	due   atomic.Bool // false only if no crowd is unsettled
 
 	// Guarded by the store's turn.
-	room, root engine.ID   // the crowd that the pass has reached
-	users      []engine.ID // of that crowd, whose entries are left
+	room, root core.ID   // the crowd that the pass has reached
+	users      []core.ID // of that crowd, whose entries are left
 }
 
 // note is called before a batch that unsettles a crowd is committed.
-func (x *settler) note(room, root engine.ID) {
+func (x *settler) note(room, root core.ID) {
 	if x.room == room && x.root == root {
 		x.users = nil
 	}
@@ -50,12 +50,12 @@ func (s *Store) startSettler() {
 }
 
 // nextUnsettled returns the first unsettled crowd after one, or zeros.
-func (s *Store) nextUnsettled(afterRoom, afterRoot engine.ID) (room, root engine.ID, err error) {
-	it, err := iterOf(s.db, pendingPrefix(engine.ID{}))
+func (s *Store) nextUnsettled(afterRoom, afterRoot core.ID) (room, root core.ID, err error) {
+	it, err := iterOf(s.db, pendingPrefix(core.ID{}))
 	if err != nil {
 		return room, root, err
 	}
-	if it.SeekGE(pendingKey(engine.ID{}, afterRoom, nextID(afterRoot))) {
+	if it.SeekGE(pendingKey(core.ID{}, afterRoom, nextID(afterRoot))) {
 		room, root = lastID(it.Key()[:len(it.Key())-idSize]), lastID(it.Key())
 	}
 	return room, root, done(it, nil)
@@ -64,7 +64,7 @@ func (s *Store) nextUnsettled(afterRoom, afterRoot engine.ID) (room, root engine
 // endPass schedules another pass if any crowd may be unsettled.
 func (s *Store) endPass() {
 	x := &s.settler
-	x.room, x.root, x.users = engine.ID{}, engine.ID{}, nil
+	x.room, x.root, x.users = core.ID{}, core.ID{}, nil
 	_, root, err := s.nextUnsettled(x.room, x.root)
 	if x.due.Store(err != nil || !root.IsZero()); x.due.Load() && x.timer != nil {
 		x.timer.Reset(settleDelay)
@@ -95,7 +95,7 @@ func (s *Store) settleStep() (complete bool, err error) {
 	c.users = users[:min(len(users), maxParticipants)]
 	if t.note(t.settleUsers(c, &h)); len(c.users) == len(users) {
 		h.settleAll = false
-		t.note(errors.Join(t.setHead(k, &h), t.del(pendingKey(engine.ID{}, c.room, c.root))))
+		t.note(errors.Join(t.setHead(k, &h), t.del(pendingKey(core.ID{}, c.room, c.root))))
 	}
 	if err = s.commitStep(t); err == nil {
 		x.users = users[len(c.users):]
@@ -104,15 +104,15 @@ func (s *Store) settleStep() (complete bool, err error) {
 }
 
 // usersToSettle lists the users whose entries of a crowd may be wrong or missing.
-func (t *Tx) usersToSettle(c *threadChange, h *threadHead) []engine.ID {
+func (t *Tx) usersToSettle(c *threadChange, h *threadHead) []core.ID {
 	users, err1 := t.s.ThreadUsers(c.room, c.root)
 	direct, everyone, err2 := t.reachesRoom(c)
-	add := func(user engine.ID, _ []byte) { users = append(users, user) }
+	add := func(user core.ID, _ []byte) { users = append(users, user) }
 	if t.note(errors.Join(err1, err2)); direct || h.settleAll {
 		t.note(t.s.scanThreads(threadPrefix(activityCrowdUser, c.room, c.root), add))
 	}
 	if direct || h.settleAll && everyone {
-		t.note(t.s.memberships(kindRoomMember, c.room, engine.ID{}, func(m engine.Membership) (bool, error) { add(m.Room, nil); return true, nil }))
+		t.note(t.s.memberships(kindRoomMember, c.room, core.ID{}, func(m core.Membership) (bool, error) { add(m.Room, nil); return true, nil }))
 	}
-	return slices.DeleteFunc(sortedIDs(users), engine.ID.IsZero)
+	return slices.DeleteFunc(sortedIDs(users), core.ID.IsZero)
 }

@@ -3,7 +3,6 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
@@ -15,13 +14,13 @@ type newestPage struct {
 	messages []cachedMessage // oldest first
 	more     bool            // the room has older messages
 
-	common engine.NewestPage // as most readers see it; the messages' bytes are parts of its JSON
+	common core.NewestPage // as most readers see it; the messages' bytes are parts of its JSON
 }
 
 // cachedMessage is a message as most readers see it.
 type cachedMessage struct {
 	core.Outline
-	user    engine.ID // the author
+	user    core.ID // the author
 	json    []byte
 	size    int      // by pagesize.Of
 	reacted *reacted // nil: nobody has reacted
@@ -29,25 +28,25 @@ type cachedMessage struct {
 
 // reacted is what is needed to show a message to those who have reacted to it.
 type reacted struct {
-	message *engine.Message
-	by      []engine.ID // in order
-	many    bool        // more users have reacted than are listed
+	message *core.Message
+	by      []core.ID // in order
+	many    bool      // more users have reacted than are listed
 }
 
-func (p *newestPage) find(id engine.ID) (int, bool) {
-	return slices.BinarySearchFunc(p.messages, id, func(m cachedMessage, id engine.ID) int { return m.ID.Compare(id) })
+func (p *newestPage) find(id core.ID) (int, bool) {
+	return slices.BinarySearchFunc(p.messages, id, func(m cachedMessage, id core.ID) int { return m.ID.Compare(id) })
 }
 
 // last returns the ID of the newest message. p may be nil.
-func (p *newestPage) last() engine.ID {
+func (p *newestPage) last() core.ID {
 	if p == nil || len(p.messages) == 0 {
-		return engine.ID{}
+		return core.ID{}
 	}
 	return p.messages[len(p.messages)-1].ID
 }
 
 // put replaces or appends messages, oldest first, and finishes a new page.
-func (p *newestPage) put(scan *reactorScan, list []*engine.Message) (err error) {
+func (p *newestPage) put(scan *reactorScan, list []*core.Message) (err error) {
 	for _, m := range list {
 		k := cachedMessage{Outline: core.OutlineOf(m), user: m.User, size: pagesize.Of(m)}
 		if k.json, err = jsonout.Message(make([]byte, 0, k.size), m); err != nil {
@@ -70,7 +69,7 @@ func (p *newestPage) put(scan *reactorScan, list []*engine.Message) (err error) 
 	if from, _ := pagesize.Around(n, n, func(i int) int { return p.messages[i].size }); from > 0 {
 		p.messages, p.more = slices.Clone(p.messages[from:]), true
 	}
-	if p.common, err = assemble(nil, p.messages, p.more, engine.ID{}); err != nil {
+	if p.common, err = assemble(nil, p.messages, p.more, core.ID{}); err != nil {
 		return err
 	}
 	rest := p.common.JSON[len(pageStart):]
@@ -94,11 +93,11 @@ func (p *newestPage) cost() (bytes int64) {
 }
 
 // show returns the last n messages for a reader.
-func (p *newestPage) show(s *Store, n int, reader engine.ID) (engine.NewestPage, error) {
+func (p *newestPage) show(s *Store, n int, reader core.ID) (core.NewestPage, error) {
 	over, out := max(0, len(p.messages)-n), p.common
 	concerned, err := (&reacted{by: out.Except, many: !out.Shared}).concerns(s, reader)
 	if err != nil {
-		return engine.NewestPage{}, err
+		return core.NewestPage{}, err
 	}
 	if concerned || over > 0 {
 		return assemble(s, p.messages[over:], p.more || over > 0, reader)
@@ -115,7 +114,7 @@ const (
 )
 
 // assemble joins encoded messages. It encodes only those again that differ for the reader, who may be zero.
-func assemble(s *Store, list []cachedMessage, more bool, reader engine.ID) (out engine.NewestPage, err error) {
+func assemble(s *Store, list []cachedMessage, more bool, reader core.ID) (out core.NewestPage, err error) {
 	size, own := pageFrame, false
 	outlines := make([]*core.Outline, len(list))
 	for i := range list {
@@ -155,11 +154,11 @@ func assemble(s *Store, list []cachedMessage, more bool, reader engine.ID) (out 
 }
 
 // concerns reports whether the reader, or a user whom they block, may have reacted. r may be nil.
-func (r *reacted) concerns(s *Store, reader engine.ID) (bool, error) {
+func (r *reacted) concerns(s *Store, reader core.ID) (bool, error) {
 	if r == nil || reader.IsZero() || len(r.by) == 0 && !r.many {
 		return false, nil
 	}
-	if _, found := slices.BinarySearchFunc(r.by, reader, engine.ID.Compare); found || r.many {
+	if _, found := slices.BinarySearchFunc(r.by, reader, core.ID.Compare); found || r.many {
 		return true, nil
 	}
 	blocked, err := s.blocks(reader)
@@ -167,7 +166,7 @@ func (r *reacted) concerns(s *Store, reader engine.ID) (bool, error) {
 }
 
 // appendFor encodes the message for a reader whom it concerns.
-func (r *reacted) appendFor(b []byte, g getter, reader engine.ID) ([]byte, error) {
+func (r *reacted) appendFor(b []byte, g getter, reader core.ID) ([]byte, error) {
 	mine := *r.message
 	mine.Reactions = slices.Clone(mine.Reactions)
 	if err := setMine(g, &mine, reader); err != nil {
@@ -178,7 +177,7 @@ func (r *reacted) appendFor(b []byte, g getter, reader engine.ID) ([]byte, error
 
 // reactorsOf returns all users who have reacted to the messages, or false if there are too
 // many to list.
-func reactorsOf(list []cachedMessage) ([]engine.ID, bool) {
+func reactorsOf(list []cachedMessage) ([]core.ID, bool) {
 	var all reactors
 	for _, m := range list {
 		if m.reacted != nil && (m.reacted.many || !all.add(m.reacted.by)) {

@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
@@ -248,7 +247,7 @@ func (s *Store) identify(random io.Reader) error {
 	if len(o) != 8 || binary.BigEndian.Uint64(o) == 0 {
 		return fmt.Errorf("%w: the node's id is missing", ErrDamaged)
 	}
-	s.origin = engine.Origin(binary.BigEndian.Uint64(o))
+	s.origin = core.Origin(binary.BigEndian.Uint64(o))
 	return nil
 }
 
@@ -258,7 +257,7 @@ func (s *Store) create(random io.Reader) error {
 		if _, err := io.ReadFull(random, o[:]); err != nil {
 			return fmt.Errorf("make the node's id: %w", err)
 		}
-		s.origin = engine.Origin(binary.BigEndian.Uint64(o[:]))
+		s.origin = core.Origin(binary.BigEndian.Uint64(o[:]))
 	}
 	b := s.db.NewBatch()
 	defer b.Close()
@@ -289,13 +288,13 @@ func (s *Store) load() error {
 }
 
 func (s *Store) readHeads() (h heads, err error) {
-	h.stamps, h.ends, h.nonceGaps = map[engine.Origin]engine.Stamp{}, newRoomEnds(), map[engine.ID]keyGap{}
+	h.stamps, h.ends, h.nonceGaps = map[core.Origin]core.Stamp{}, newRoomEnds(), map[core.ID]keyGap{}
 	if h.position, err = readPosition(s.view()); err != nil {
 		return h, err
 	}
 	for o, seq := range h.position.All() {
 		head, err := s.logHead(o, seq)
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, core.ErrNotFound) {
 			err = errLogGap
 		}
 		if err != nil {

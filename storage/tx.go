@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Tx is one batch of the committer. Appended events go into a Pebble batch. Values that later
@@ -21,27 +21,27 @@ type Tx struct {
 	batch       *pebble.Batch
 	prober      *prober // reads the disk as it was at Begin
 	overlay     map[string][]byte
-	posts       map[engine.ID]*engine.Event // appended posts, whose bytes are only in the batch
-	latePosts   map[engine.ID]bool          // those of them of which something had arrived earlier
-	neighbours  map[engine.ID]idPair        // for each room, the stored posts around the last aside
-	marks       map[engine.Origin]mark
-	ends        map[engine.ID]engine.ID              // the newest post of each room, for roomEnds
-	newest      engine.Stamp                         // the highest of any origin
-	signIns     map[engine.ID]map[engine.ID]struct{} // tokens of each user that the batch has written
-	records     map[engine.ID][]string               // keys of each owner's records that the batch has written
-	invalidated map[uint32]struct{}                  // shards of the cache to make stale
-	typeTags    []engine.Subject                     // see cache.markedType
-	amended     map[uint32][]engine.ID               // for those with AboutAmended tags: see listChanges
-	markers     []cachedMarker                       // that the batch has moved
+	posts       map[core.ID]*core.Event // appended posts, whose bytes are only in the batch
+	latePosts   map[core.ID]bool        // those of them of which something had arrived earlier
+	neighbours  map[core.ID]idPair      // for each room, the stored posts around the last aside
+	marks       map[core.Origin]mark
+	ends        map[core.ID]core.ID              // the newest post of each room, for roomEnds
+	newest      core.Stamp                       // the highest of any origin
+	signIns     map[core.ID]map[core.ID]struct{} // tokens of each user that the batch has written
+	records     map[core.ID][]string             // keys of each owner's records that the batch has written
+	invalidated map[uint32]struct{}              // shards of the cache to make stale
+	typeTags    []core.Subject                   // see cache.markedType
+	amended     map[uint32][]core.ID             // for those with AboutAmended tags: see listChanges
+	markers     []cachedMarker                   // that the batch has moved
 	early       int
 	count       uint64
 	format      int
-	expired     engine.Stamp
-	effects     engine.Effects // of the event being appended
-	err         error          // a disk error in the middle of an event: the batch cannot be committed
+	expired     core.Stamp
+	effects     core.Effects // of the event being appended
+	err         error        // a disk error in the middle of an event: the batch cannot be committed
 	done        bool
 
-	indexedRooms map[engine.ID]*indexedRoom
+	indexedRooms map[core.ID]*indexedRoom
 	threads      map[idPair]*threadChange // by room and root
 	joiners      []idPair                 // room and user: see changeJoined
 
@@ -54,7 +54,7 @@ type Tx struct {
 // mark is the last event of an origin's log.
 type mark struct {
 	seq   uint64
-	stamp engine.Stamp
+	stamp core.Stamp
 }
 
 func newTx(s *Store, base heads) *Tx {
@@ -63,11 +63,11 @@ func newTx(s *Store, base heads) *Tx {
 		base:        base,
 		batch:       s.db.NewBatch(),
 		overlay:     map[string][]byte{},
-		posts:       map[engine.ID]*engine.Event{},
-		marks:       map[engine.Origin]mark{},
-		ends:        map[engine.ID]engine.ID{},
+		posts:       map[core.ID]*core.Event{},
+		marks:       map[core.Origin]mark{},
+		ends:        map[core.ID]core.ID{},
 		newest:      base.newest,
-		signIns:     map[engine.ID]map[engine.ID]struct{}{},
+		signIns:     map[core.ID]map[core.ID]struct{}{},
 		invalidated: map[uint32]struct{}{},
 		early:       base.early,
 		format:      base.format,
@@ -76,30 +76,30 @@ func newTx(s *Store, base heads) *Tx {
 }
 
 // Append implements engine.Tx.
-func (t *Tx) Append(e *engine.Event) (bool, engine.Effects, error) {
+func (t *Tx) Append(e *core.Event) (bool, core.Effects, error) {
 	if t.err != nil {
-		return false, engine.Effects{}, t.err
+		return false, core.Effects{}, t.err
 	}
 	last := t.mark(e.Origin)
 	if e.Seq <= last.seq {
-		return false, engine.Effects{}, nil
+		return false, core.Effects{}, nil
 	}
 	if err := t.admit(e, last); err != nil {
-		return false, engine.Effects{}, err
+		return false, core.Effects{}, err
 	}
-	if e.Kind == engine.KindSkipped {
+	if e.Kind == core.KindSkipped {
 		e = skipAfter(e.Origin, last, e.Seq)
 	}
 	t.take(e)
 	if t.err != nil {
-		return false, engine.Effects{}, t.err
+		return false, core.Effects{}, t.err
 	}
 	return true, t.effects, nil
 }
 
 // take writes an event that has been admitted, and advances its origin.
-func (t *Tx) take(e *engine.Event) {
-	t.effects = engine.Effects{}
+func (t *Tx) take(e *core.Event) {
+	t.effects = core.Effects{}
 	if t.note(t.apply(e)); t.err != nil {
 		return
 	}
@@ -108,7 +108,7 @@ func (t *Tx) take(e *engine.Event) {
 	t.count += 1 + e.Seq - firstSeq(e)
 }
 
-func (t *Tx) mark(o engine.Origin) mark {
+func (t *Tx) mark(o core.Origin) mark {
 	if m, ok := t.marks[o]; ok {
 		return m
 	}
@@ -116,15 +116,15 @@ func (t *Tx) mark(o engine.Origin) mark {
 }
 
 // admit refuses events that would break the log. Nothing has been written at that point.
-func (t *Tx) admit(e *engine.Event, last mark) error {
+func (t *Tx) admit(e *core.Event, last mark) error {
 	if firstSeq(e) > last.seq+1 {
-		return engine.ErrGap
+		return core.ErrGap
 	}
-	if e.Origin == 0 || e.Stamp <= last.stamp && e.Kind != engine.KindSkipped {
-		return &engine.Error{
-			Code:    engine.CodeInvalidField,
+	if e.Origin == 0 || e.Stamp <= last.stamp && e.Kind != core.KindSkipped {
+		return &core.Error{
+			Code:    core.CodeInvalidField,
 			Message: fmt.Sprintf("event %s/%d is not later than the one before it", e.Origin, e.Seq),
-			Fields:  []engine.FieldError{{Field: "stamp", Code: "malformed"}},
+			Fields:  []core.FieldError{{Field: "stamp", Code: "malformed"}},
 		}
 	}
 	if e.Payload == nil {
@@ -134,8 +134,8 @@ func (t *Tx) admit(e *engine.Event, last mark) error {
 }
 
 // apply writes the log entry and derives the views.
-func (t *Tx) apply(e *engine.Event) error {
-	if p, ok := e.Payload.(*engine.Posted); ok {
+func (t *Tx) apply(e *core.Event) error {
+	if p, ok := e.Payload.(*core.Posted); ok {
 		if !t.hasExpired(e.Room, e.ID()) {
 			return t.post(e, p)
 		}
@@ -149,7 +149,7 @@ func (t *Tx) apply(e *engine.Event) error {
 }
 
 // writeEntry writes the log entry of any event but a post.
-func (t *Tx) writeEntry(e *engine.Event) error {
+func (t *Tx) writeEntry(e *core.Event) error {
 	value, err := e.AppendBinary([]byte{entryInline})
 	if err != nil {
 		return err
@@ -158,72 +158,72 @@ func (t *Tx) writeEntry(e *engine.Event) error {
 }
 
 // views derives the views of an inline event, or notes that its kind is unknown.
-func (t *Tx) views(e *engine.Event) error {
+func (t *Tx) views(e *core.Event) error {
 	if e.Payload == nil {
 		return t.set(unknownKey(e.Kind, e.Origin, e.Seq), []byte{})
 	}
 	return t.derive(e)
 }
 
-func (t *Tx) derive(e *engine.Event) error {
+func (t *Tx) derive(e *core.Event) error {
 	if t.hasExpired(e.Room, subjectOf(e)) {
 		return nil
 	}
 	switch p := e.Payload.(type) {
-	case *engine.Expired:
+	case *core.Expired:
 		t.format = NewestFormat
 		return t.expire(e.Room, p.Before)
-	case *engine.Skipped:
+	case *core.Skipped:
 		t.format = NewestFormat
-	case *engine.NodeKey:
+	case *core.NodeKey:
 		return t.nodeKey(e, p)
-	case *engine.UserCreated:
+	case *core.UserCreated:
 		return t.createUser(e, p)
-	case *engine.UserUpdated:
+	case *core.UserUpdated:
 		return t.updateUser(e, p)
-	case *engine.TokenRevoked:
+	case *core.TokenRevoked:
 		return t.revoke(e, p)
-	case *engine.TokenIssued:
+	case *core.TokenIssued:
 		return t.signedIn(e, p)
-	case *engine.AccountSet:
+	case *core.AccountSet:
 		return t.setAccount(e, p)
-	case *engine.UserBanned:
+	case *core.UserBanned:
 		return t.ban(idKey(kindUserBan, e.User), banRecord{e.ID(), p.Reason, p.Until, p.By, p.Lifted})
-	case *engine.NetBanned:
+	case *core.NetBanned:
 		return t.ban(textKey(kindNetBan, p.Network), banRecord{e.ID(), p.Reason, p.Until, p.By, p.Lifted})
-	case *engine.Invited:
+	case *core.Invited:
 		return t.invitation(p.Invite, invitationRecord{e.ID(), p.Expires, p.Admin, p.Note, p.By, 0})
-	case *engine.GroupInvited:
+	case *core.GroupInvited:
 		return t.invitation(p.Invite, invitationRecord{e.ID(), p.Expires, false, p.Note, p.By, p.Uses})
-	case *engine.InviteTaken:
+	case *core.InviteTaken:
 		return t.addCount(idKey(kindInviteUses, p.Invite), 1)
-	case *engine.RoomCreated:
+	case *core.RoomCreated:
 		return errors.Join(t.createRoom(e, p), t.noteName(e))
-	case *engine.RoomUpdated:
+	case *core.RoomUpdated:
 		return errors.Join(t.updateRoom(e, p), t.noteName(e))
-	case *engine.RoomDeleted:
+	case *core.RoomDeleted:
 		return t.deleteRoom(e)
-	case *engine.RoomArchived:
+	case *core.RoomArchived:
 		return t.changeRoom(e.Room, func(r *roomRecord) { r.Archived = r.Archived.with(e.ID(), p.Archived) })
-	case *engine.RoomDetails:
+	case *core.RoomDetails:
 		return t.detailRoom(e, p)
-	case *engine.Blocked:
+	case *core.Blocked:
 		return t.block(e, p)
-	case *engine.MemberSet:
+	case *core.MemberSet:
 		return t.setMember(e.Room, e.User, e.ID(), p.Role)
-	case *engine.Edited:
+	case *core.Edited:
 		return t.edit(e, p)
-	case *engine.Deleted:
+	case *core.Deleted:
 		return t.remove(e, p)
-	case *engine.Reacted:
+	case *core.Reacted:
 		return t.react(e, p)
-	case *engine.Read:
+	case *core.Read:
 		return t.read(e, p)
-	case *engine.Attached:
+	case *core.Attached:
 		return t.attach(e, p)
-	case *engine.AvatarSet:
+	case *core.AvatarSet:
 		return t.setAvatar(e, p)
-	case *engine.RecordSet:
+	case *core.RecordSet:
 		return t.setRecord(e, p)
 	}
 	return nil

@@ -3,24 +3,24 @@ package storage
 import (
 	"encoding/binary"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Account implements engine.Registry.
-func (s *Store) Account(id engine.ID) (engine.Account, error) {
+func (s *Store) Account(id core.ID) (core.Account, error) {
 	u, err := s.User(id)
 	if err != nil {
-		return engine.Account{}, err
+		return core.Account{}, err
 	}
 	r, err := readUserRecord(s, id)
 	if err != nil {
-		return engine.Account{}, err
+		return core.Account{}, err
 	}
 	_, st, err := r.standing(s, id)
 	if err != nil {
-		return engine.Account{}, err
+		return core.Account{}, err
 	}
-	a := engine.Account{
+	a := core.Account{
 		User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended,
 		Password: r.Password.Value != "" && !r.deleted(), CreatedAt: r.Created.Time(),
 	}
@@ -29,13 +29,13 @@ func (s *Store) Account(id engine.ID) (engine.Account, error) {
 		err = errRecord
 	}
 	if err == nil && v != nil {
-		a.LastSignIn = engine.Time(binary.BigEndian.Uint64(v))
+		a.LastSignIn = core.Time(binary.BigEndian.Uint64(v))
 	}
 	return a, err
 }
 
 // Users implements engine.Registry.
-func (s *Store) Users(after engine.ID, limit int) ([]engine.ID, error) {
+func (s *Store) Users(after core.ID, limit int) ([]core.ID, error) {
 	return s.existing(kindUser, after, limit, func(v []byte) (bool, error) {
 		r := new(userRecord)
 		err := decodeRecord(v, r)
@@ -44,7 +44,7 @@ func (s *Store) Users(after engine.ID, limit int) ([]engine.ID, error) {
 }
 
 // EachName implements engine.Names.
-func (s *Store) EachName(fn func(id engine.ID, username, displayName string)) error {
+func (s *Store) EachName(fn func(id core.ID, username, displayName string)) error {
 	return s.scan([]byte{kindUser}, func(k key, v []byte) error {
 		r := new(userRecord)
 		err := decodeRecord(v, r)
@@ -56,31 +56,31 @@ func (s *Store) EachName(fn func(id engine.ID, username, displayName string)) er
 }
 
 // ScanAccounts implements engine.Scanner.
-func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) error {
+func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
 	return s.listAfter([]byte{kindUser}, idKey(kindUser, after), func(k key, v []byte) (bool, error) {
 		r := new(userRecord)
 		if err := decodeRecord(v, r); err != nil || !r.exists() {
 			return true, err
 		}
 		role, st, err := r.standing(s, k.ids[0])
-		u := engine.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
-		return err == nil && fn(engine.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
+		u := core.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
+		return err == nil && fn(core.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
 	})
 }
 
 // ScanRooms implements engine.Scanner.
-func (s *Store) ScanRooms(after engine.ID, fn func(engine.Room) bool) error {
+func (s *Store) ScanRooms(after core.ID, fn func(core.Room) bool) error {
 	return s.listAfter([]byte{kindRoom}, idKey(kindRoom, after), func(k key, v []byte) (bool, error) {
 		r := new(roomRecord)
 		if err := decodeRecord(v, r); err != nil || !r.exists() {
 			return true, err
 		}
-		return fn(engine.Room{ID: k.ids[0], Name: r.Name.Value, Title: r.Title.get(), Direct: r.Direct.Value}), nil
+		return fn(core.Room{ID: k.ids[0], Name: r.Name.Value, Title: r.Title.get(), Direct: r.Direct.Value}), nil
 	})
 }
 
 // Rooms implements engine.Registry.
-func (s *Store) Rooms(after engine.ID, limit int) ([]engine.ID, error) {
+func (s *Store) Rooms(after core.ID, limit int) ([]core.ID, error) {
 	return s.existing(kindRoom, after, limit, func(v []byte) (bool, error) {
 		r := new(roomRecord)
 		err := decodeRecord(v, r)
@@ -90,7 +90,7 @@ func (s *Store) Rooms(after engine.ID, limit int) ([]engine.ID, error) {
 
 // existing lists the IDs of a kind for which exists is true. It skips what has been deleted, and
 // what has not been created yet.
-func (s *Store) existing(kind byte, after engine.ID, limit int, exists func(record []byte) (bool, error)) (ids []engine.ID, err error) {
+func (s *Store) existing(kind byte, after core.ID, limit int, exists func(record []byte) (bool, error)) (ids []core.ID, err error) {
 	err = s.listAfter([]byte{kind}, idKey(kind, after), func(k key, v []byte) (bool, error) {
 		ok, err := exists(v)
 		if ok {
@@ -102,10 +102,10 @@ func (s *Store) existing(kind byte, after engine.ID, limit int, exists func(reco
 }
 
 // RoomMade implements engine.Registry.
-func (s *Store) RoomMade(id engine.ID) (engine.Time, error) {
+func (s *Store) RoomMade(id core.ID) (core.Time, error) {
 	r, err := readRoomRecord(s, id)
 	if err == nil && !r.exists() {
-		err = engine.ErrNotFound
+		err = core.ErrNotFound
 	}
 	return r.Created.Time(), err
 }

@@ -1,20 +1,19 @@
 package storage
 
 import (
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // standing is access with the account's suspension (internal/core/suspension.go).
-func (r *userRecord) standing(g getter, id engine.ID) (role string, st engine.Standing, err error) {
+func (r *userRecord) standing(g getter, id core.ID) (role string, st core.Standing, err error) {
 	role, st.Disabled, err = r.access(g, id)
 	if st.Deleted = r.deleted(); err != nil || st.Disabled || st.Deleted {
 		return role, st, err
 	}
-	if _, err := readRecord(g, id, engine.RecordSet{Type: core.Suspensions.Name}); err != nil {
+	if _, err := readRecord(g, id, core.RecordSet{Type: core.Suspensions.Name}); err != nil {
 		return role, st, ignoreNotFound(err)
 	}
-	stored, err := readRecord(g, id, engine.RecordSet{Type: core.IdentityLinks.Name})
+	stored, err := readRecord(g, id, core.RecordSet{Type: core.IdentityLinks.Name})
 	if err != nil {
 		return role, st, ignoreNotFound(err)
 	}
@@ -25,8 +24,8 @@ func (r *userRecord) standing(g getter, id engine.ID) (role string, st engine.St
 }
 
 // standingChanged invalidates the account whose role or standing depends on a record.
-func (t *Tx) standingChanged(e *engine.Event, p *engine.RecordSet) {
+func (t *Tx) standingChanged(e *core.Event, p *core.RecordSet) {
 	if p.Type == core.RecordGuest || p.Type == core.Suspensions.Name || p.Type == core.IdentityLinks.Name {
-		t.invalidate(engine.About(engine.AboutUser, e.User, engine.ID{}))
+		t.invalidate(core.About(core.AboutUser, e.User, core.ID{}))
 	}
 }

@@ -5,15 +5,15 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // pace pauses a backup between steps while users post. A pause is long enough that the backup takes
 // no more than its share of the machine's processors and of its disk's time. While nobody posts
 // there are no pauses.
 type pace struct {
-	position func() engine.Position
-	last     engine.Position
+	position func() core.Position
+	last     core.Position
 	factor   float64 // length of the pause, relative to the step before it
 }
 
@@ -23,7 +23,7 @@ const share = 0.05
 // maxRest limits the pause after a step that took long for another reason.
 const maxRest = 2 * time.Second
 
-func newPace(position func() engine.Position) *pace {
+func newPace(position func() core.Position) *pace {
 	processors := min(runtime.GOMAXPROCS(0), runtime.NumCPU()) // serve adds one to the first
 	return &pace{position: position, last: position(), factor: 1/(share*float64(processors)) - 1}
 }

@@ -1,6 +1,6 @@
 package portable
 
-import "github.com/klatch-chat/klatch/engine"
+import "github.com/klatch-chat/klatch/internal/core"
 
 // form is how the value of a field is written.
 type form uint8
@@ -29,7 +29,7 @@ type field struct {
 
 // kind is how the events of one kind are written.
 type kind struct {
-	number engine.Kind
+	number core.Kind
 	name   string
 	fields []field // in order of key
 }
@@ -55,10 +55,10 @@ const gone = Deleted | Closed
 
 // The table of kinds. A test fails if a kind or field of package engine is missing.
 var table = []kind{
-	{engine.KindNodeKey, "node_key", []field{
+	{core.KindNodeKey, "node_key", []field{
 		{1, "public", formBytes, 0, nil},
 	}},
-	{engine.KindUserCreated, "user_created", []field{
+	{core.KindUserCreated, "user_created", []field{
 		{1, "username", formText, 0, nil},
 		{2, "display_name", formText, 0, nil},
 		{3, "password", formText, Secret, nil},
@@ -66,57 +66,57 @@ var table = []kind{
 		{5, "bot", formFlag, 0, nil},
 		{6, "invite", formID, 0, nil},
 	}},
-	{engine.KindUserUpdated, "user_updated", []field{
+	{core.KindUserUpdated, "user_updated", []field{
 		{1, "display_name", formText, 0, nil},
 		{2, "password", formText, Secret, nil},
 		{3, "admin", formFlag, 0, nil},
 		{4, "username", formText, 0, nil},
 	}},
-	{engine.KindTokenRevoked, "token_revoked", []field{
+	{core.KindTokenRevoked, "token_revoked", []field{
 		{1, "token", formID, 0, nil}, // never left out: a revoked token must stay revoked
 		{2, "expires_at", formTime, 0, nil},
 	}},
-	{engine.KindTokenIssued, "token_issued", []field{
+	{core.KindTokenIssued, "token_issued", []field{
 		{1, "token", formID, Secret, nil},
 		{2, "expires_at", formTime, Secret, nil},
 		{3, "agent", formText, Secret, nil},
 	}},
-	{engine.KindAccountSet, "account_set", []field{
+	{core.KindAccountSet, "account_set", []field{
 		{1, "disabled", formFlag, 0, nil},
 		{2, "deleted", formFlag, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
-	{engine.KindUserBanned, "user_banned", []field{
+	{core.KindUserBanned, "user_banned", []field{
 		{1, "reason", formText, 0, nil},
 		{2, "until", formTime, 0, nil},
 		{3, "lifted", formFlag, 0, nil},
 		{4, "by", formID, 0, nil},
 	}},
-	{engine.KindNetBanned, "network_banned", []field{
+	{core.KindNetBanned, "network_banned", []field{
 		{1, "network", formText, 0, nil},
 		{2, "reason", formText, 0, nil},
 		{3, "until", formTime, 0, nil},
 		{4, "lifted", formFlag, 0, nil},
 		{5, "by", formID, 0, nil},
 	}},
-	{engine.KindInvited, "invited", []field{
+	{core.KindInvited, "invited", []field{
 		{1, "invite", formID, 0, nil},
 		{2, "expires_at", formTime, 0, nil},
 		{3, "admin", formFlag, 0, nil},
 		{4, "note", formText, 0, nil},
 		{5, "by", formID, 0, nil},
 	}},
-	{engine.KindGroupInvited, "group_invited", []field{
+	{core.KindGroupInvited, "group_invited", []field{
 		{1, "invite", formID, 0, nil},
 		{2, "expires_at", formTime, 0, nil},
 		{3, "uses", formCount, 0, nil},
 		{4, "note", formText, 0, nil},
 		{5, "by", formID, 0, nil},
 	}},
-	{engine.KindInviteTaken, "invite_taken", []field{
+	{core.KindInviteTaken, "invite_taken", []field{
 		{1, "invite", formID, 0, nil},
 	}},
-	{engine.KindRoomCreated, "room_created", []field{
+	{core.KindRoomCreated, "room_created", []field{
 		{1, "name", formText, 0, nil},
 		{2, "topic", formText, 0, nil},
 		{3, "private", formFlag, 0, nil},
@@ -126,34 +126,34 @@ var table = []kind{
 			{2, "role", formRole, 0, nil},
 		}},
 	}},
-	{engine.KindRoomUpdated, "room_updated", []field{
+	{core.KindRoomUpdated, "room_updated", []field{
 		{1, "name", formText, 0, nil},
 		{2, "topic", formText, 0, nil},
 		{3, "private", formFlag, 0, nil},
 		{4, "by", formID, 0, nil},
 	}},
-	{engine.KindRoomDeleted, "room_deleted", []field{
+	{core.KindRoomDeleted, "room_deleted", []field{
 		{1, "by", formID, 0, nil},
 	}},
-	{engine.KindRoomArchived, "room_archived", []field{
+	{core.KindRoomArchived, "room_archived", []field{
 		{1, "archived", formFlag, 0, nil},
 		{2, "by", formID, 0, nil},
 	}},
-	{engine.KindRoomDetails, "room_details", []field{
+	{core.KindRoomDetails, "room_details", []field{
 		{1, "title", formText, 0, nil},
 		{2, "default", formFlag, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
-	{engine.KindBlocked, "blocked", []field{
+	{core.KindBlocked, "blocked", []field{
 		{1, "target", formID, 0, nil},
 		{2, "lifted", formFlag, 0, nil},
 	}},
-	{engine.KindMemberSet, "member_set", []field{
+	{core.KindMemberSet, "member_set", []field{
 		{1, "role", formRole, 0, nil},
 		{2, "by", formID, 0, nil},
 	}},
 	// Mentions are not left out with Closed, because the index still contains those in deleted rooms.
-	{engine.KindPosted, "message_posted", []field{
+	{core.KindPosted, "message_posted", []field{
 		{1, "body", formText, Replaced | gone, nil},
 		{2, "nonce", formText, 0, nil},
 		{3, "reply_to", formID, 0, nil},
@@ -177,44 +177,44 @@ var table = []kind{
 		{9, "thread_only", formFlag, 0, nil},
 		{10, "writer", formText, 0, nil},
 	}},
-	{engine.KindEdited, "message_edited", []field{
+	{core.KindEdited, "message_edited", []field{
 		{1, "message", formID, 0, nil},
 		{2, "body", formText, Replaced | gone, nil},
 		{3, "mentions", formIDs, Replaced | Deleted, nil},
 		{4, "everyone", formFlag, Replaced | Deleted, nil},
 		{5, "end", formText, 0, nil},
 	}},
-	{engine.KindDeleted, "message_deleted", []field{
+	{core.KindDeleted, "message_deleted", []field{
 		{1, "message", formID, 0, nil},
 	}},
-	{engine.KindReacted, "reaction_set", []field{
+	{core.KindReacted, "reaction_set", []field{
 		{1, "message", formID, 0, nil},
 		{2, "emoji", formText, 0, nil},
 		{3, "remove", formFlag, 0, nil},
 	}},
-	{engine.KindRead, "read_marked", []field{
+	{core.KindRead, "read_marked", []field{
 		{1, "message", formID, 0, nil},
 	}},
-	{engine.KindAvatarSet, "avatar_set", []field{
+	{core.KindAvatarSet, "avatar_set", []field{
 		{1, "content", formHash, 0, nil},
 		{2, "size", formCount, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
-	{engine.KindRecordSet, "record_set", []field{
+	{core.KindRecordSet, "record_set", []field{
 		{1, "record_type", formText, 0, nil},
 		{2, "key", formText, 0, nil},
 		{3, "value", formText, Replaced | gone, nil},
 		{4, "message", formID, 0, nil},
 		{5, "sealed", formBytes, Replaced | gone | Secret, nil},
 	}},
-	{engine.KindExpired, "messages_expired", []field{
+	{core.KindExpired, "messages_expired", []field{
 		{1, "before", formID, 0, nil},
 		{2, "more", formFlag, 0, nil},
 	}},
-	{engine.KindSkipped, "skipped", []field{
+	{core.KindSkipped, "skipped", []field{
 		{1, "earlier", formCount, 0, nil},
 	}},
-	{engine.KindAttached, "files_attached", []field{
+	{core.KindAttached, "files_attached", []field{
 		{1, "message", formID, 0, nil},
 		{2, "files", formItems, 0, []field{
 			{1, "sha256", formHash, 0, nil},
