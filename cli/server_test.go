@@ -36,14 +36,4 @@ func (b *server) start() {
 	b.t.Cleanup(func() { _ = b.server.Kill() })
 }
 
-// await waits until something is so.
-func await(t *testing.T, what string, so func() bool) {
-	t.Helper()
-	look := time.NewTicker(5 * time.Millisecond)
-	defer look.Stop()
-	for begun := time.Now(); !so(); <-look.C {
-		if time.Since(begun) > time.Minute {
-			t.Fatalf("%s did not come", what)
-		}
-	}
-}
+var await = testenv.Poller(time.Minute)

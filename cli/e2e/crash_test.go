@@ -204,23 +204,7 @@ func (x *crash) awaitAcked(n uint64) {
 	await(x.t, "more acknowledged posts", func() bool { return x.acked.Load() >= n })
 }
 
-// await looks again and again until something holds; the test fails where it never does.
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	look := time.NewTicker(time.Millisecond)
-	defer look.Stop()
-	deadline := time.After(crashTimeout)
-	for !holds() {
-		select {
-		case <-look.C:
-		case <-deadline:
-			t.Fatalf("%s never came", what)
-		}
-		if t.Failed() {
-			t.FailNow()
-		}
-	}
-}
+var await = testenv.Poller(crashTimeout)
 
 // checkHistory pages through all rooms and holds them against the acks.
 func (x *crash) checkHistory() {

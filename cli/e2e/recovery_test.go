@@ -209,14 +209,7 @@ func (x *recovery) settle(rooms map[string]*recoveryTruth) {
 
 // soon waits for what need not come: the judge will see.
 func (x *recovery) soon(holds func() bool) bool {
-	look := time.NewTicker(20 * time.Millisecond)
-	defer look.Stop()
-	for deadline := time.Now().Add(crashTimeout); !holds(); <-look.C {
-		if time.Now().After(deadline) {
-			return false
-		}
-	}
-	return true
+	return testenv.Poll(crashTimeout, holds)
 }
 
 func (x *recovery) accuse(crime, what string) { x.crimes[crime] = append(x.crimes[crime], what) }

@@ -19,6 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -82,16 +83,7 @@ func openPlaces(t *testing.T, configs ...placeConfig) (places []*place) {
 	return places
 }
 
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	look := time.NewTicker(2 * time.Millisecond)
-	defer look.Stop()
-	for begun := time.Now(); !done(); <-look.C {
-		if time.Since(begun) > forwardTime {
-			t.Fatalf("never: %s", what)
-		}
-	}
-}
+var await = testenv.Poller(forwardTime)
 
 func (p *place) must(err error) {
 	p.t.Helper()

@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -161,11 +162,7 @@ func (n *node) Dial(ctx context.Context, o engine.Origin) (net.Conn, error) {
 
 func (h *house) until(what string, ok func() bool) {
 	h.t.Helper()
-	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			h.t.Fatal("waited in vain: ", what)
-		}
-	}
+	testenv.Await(h.t, time.Minute, what, ok)
 }
 
 func (n *node) complete() bool {

@@ -55,10 +55,10 @@ func TestChaos(t *testing.T) {
 	}
 	cuts := cmp.Or(*chaosCuts, int64(testenv.Rounds(100, 400)))
 	for restarts := int64(1); restarts <= 3; restarts++ {
-		within(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= restarts*cuts/4 })
+		testenv.Await(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= restarts*cuts/4 })
 		n.restart()
 	}
-	within(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= cuts })
+	testenv.Await(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= cuts })
 	proxy.calm.Store(true)
 	close(stop)
 	traffic.Wait()

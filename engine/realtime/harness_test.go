@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 	"github.com/klatch-chat/klatch/storage"
@@ -290,21 +291,7 @@ func (n *node) tryDial(who account, f client.Format, cursor string, change ...fu
 // eventually looks again and again: for what no event tells of.
 func eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	within(t, patience, what, holds)
-}
-
-func within(t testing.TB, limit time.Duration, what string, holds func() bool) {
-	t.Helper()
-	look := time.NewTicker(time.Millisecond)
-	defer look.Stop()
-	late := time.After(limit)
-	for !holds() {
-		select {
-		case <-look.C:
-		case <-late:
-			t.Fatalf("%s did not come", what)
-		}
-	}
+	testenv.Await(t, patience, what, holds)
 }
 
 func testContext(t testing.TB) context.Context {

@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestSocketIOSignals: byte strings are binary on both sides, and what clients
@@ -267,7 +268,7 @@ func TestI6SocketIOSlowReaders(t *testing.T) {
 		quick.hello(ann, "")
 		posted := 0
 		body := strings.Repeat("x", 8000)
-		within(t, patience, "the eviction", func() bool {
+		testenv.Await(t, patience, "the eviction", func() bool {
 			n.post(ann, room, fmt.Sprint(posted, " ", body))
 			got := quick.next("message")["body"].(string)
 			if !strings.HasPrefix(got, fmt.Sprint(posted, " ")) {

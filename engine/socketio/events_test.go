@@ -9,7 +9,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestDisconnecting checks that a listener can tell a socket's rooms that it has left, however
@@ -53,11 +54,7 @@ func (h *house) awaitSockets(n *Namespace, count int) {
 
 func (h *house) awaitThat(what string, holds func() bool) {
 	h.t.Helper()
-	for deadline := time.Now().Add(patience); !holds(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			h.t.Fatalf("timeout: %s", what)
-		}
-	}
+	testenv.Await(h.t, patience, what, holds)
 }
 
 func TestEventMiddleware(t *testing.T) {

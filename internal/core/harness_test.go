@@ -13,6 +13,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -230,16 +231,7 @@ func openSly(t testing.TB, change ...func(*engine.Config)) (*node, *slyStore) {
 	return n, s
 }
 
-// eventually waits for what no channel tells.
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !holds(); {
-		if time.Now().After(end) {
-			t.Fatalf("no %s", what)
-		}
-		<-time.After(time.Millisecond)
-	}
-}
+var eventually = testenv.Poller(patience)
 
 func (s *slyStore) Credentials(user engine.ID) (string, engine.ID, error) {
 	phc, changed, err := s.Store.Credentials(user)

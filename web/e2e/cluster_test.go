@@ -6,8 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -130,16 +130,7 @@ func (x *clusterTest) load(t *testing.T, round int, killed <-chan struct{}) (ack
 	return acked
 }
 
-// await asks until the answer is yes.
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); !done(); {
-		if t.Failed() || time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-}
+var await = testenv.Poller(patience)
 
 // check holds each node's history, and what each page shows of it from the first
 // message to the newest, against what was said.

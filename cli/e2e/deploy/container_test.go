@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/child"
 )
 
@@ -29,12 +30,9 @@ var web = &http.Client{Timeout: 15 * time.Second, Transport: &http.Transport{Dis
 // await repeats try until it succeeds.
 func await(t *testing.T, what string, try func() error) {
 	t.Helper()
-	deadline := time.Now().Add(timeout)
-	for err := try(); err != nil; err = try() {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: %v", what, err)
-		}
-		time.Sleep(50 * time.Millisecond)
+	var err error
+	if !testenv.Poll(timeout, func() bool { err = try(); return err == nil }) {
+		t.Fatalf("%s: %v", what, err)
 	}
 }
 

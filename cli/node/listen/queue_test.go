@@ -18,6 +18,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // waitTimeout ends a wait: a test that needs it has failed.
@@ -95,20 +97,7 @@ func hearOK(t *testing.T, conn net.Conn) {
 	}
 }
 
-// until polls for a condition that no event reports.
-func until(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	look := time.NewTicker(time.Millisecond)
-	defer look.Stop()
-	late := time.After(waitTimeout)
-	for !holds() {
-		select {
-		case <-look.C:
-		case <-late:
-			t.Fatalf("%s did not come", what)
-		}
-	}
-}
+var until = testenv.Poller(waitTimeout)
 
 var nothing = http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
 

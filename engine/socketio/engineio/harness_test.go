@@ -21,6 +21,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
@@ -422,12 +423,4 @@ func receive[T any](t testing.TB, ch <-chan T, what string) (v T) {
 	}
 }
 
-// eventually is for what has no channel to wait for.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
-}
+var eventually = testenv.Poller(patience)

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine/socketio"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -159,11 +160,4 @@ func check(t testing.TB, err error) {
 	}
 }
 
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(timeout); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timeout waiting for %s", what)
-		}
-	}
-}
+var eventually = testenv.Poller(timeout)

@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage/files/picture"
 )
@@ -220,13 +221,7 @@ func (c *chat) preview(m *feature.Call) LinkPreview {
 
 func (c *chat) await(what string, done func() bool) {
 	c.t.Helper()
-	for timeout, tick := time.After(time.Minute), time.Tick(time.Millisecond); !done(); {
-		select {
-		case <-tick:
-		case <-timeout:
-			c.t.Fatal("timed out waiting for " + what)
-		}
-	}
+	testenv.Await(c.t, time.Minute, what, done)
 }
 
 func (c *chat) awaitConsumer() {

@@ -64,11 +64,7 @@ func freeAddress(t testing.TB) string {
 
 func (s *Server) await(what string, done func() bool) {
 	s.t.Helper()
-	for deadline := time.Now().Add(timeout); !done(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			s.t.Fatalf("Mailpit did not %s", what)
-		}
-	}
+	testenv.Await(s.t, timeout, "Mailpit to "+what, done)
 }
 
 // get returns a response of the API, or nil.
