@@ -43,11 +43,8 @@
 // centrifuge-synced, jetstream and floor store without the latter, and the rest keep nothing; and only where ids tell
 // a room's order is that checked.
 //
-// What it does not even out: klatch acknowledges each post, the others none, and
-// klatch-socketio sends a cursor with each message, for what they cannot fill. wrk
-// shares the machine with the servers. Socket.IO runs on one core a process, as Node.js
-// does, and klatch, NATS and PostgreSQL on all; and the memory of PostgreSQL is
-// the sum of its processes', which counts what they share once for each.
+// docs/develop/benchmarks.md lists where their work differs. In addition, klatch-socketio sends a cursor
+// with each message, and wrk shares the machine with the servers.
 //
 // # Durable servers
 //
