@@ -37,7 +37,7 @@ type Config struct {
 	Data string
 	// BasePath is the path at which the program mounts the Chat, such as /chat.
 	BasePath string
-	// PublicURL is the address at which people open the page, such as https://example.org/chat.
+	// PublicURL is the address at which people open the web client, such as https://example.org/chat.
 	// Links contain it, and behind a proxy the origin check needs it.
 	PublicURL string
 	// SocketIORedis is the URL of a Redis, such as redis://:PASSWORD@HOST:6379. The events that

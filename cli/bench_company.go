@@ -24,24 +24,24 @@ import (
 func companyCommand() *cli.Command {
 	return &cli.Command{
 		Name:      "company",
-		Usage:     "simulate the web pages of a whole company",
+		Usage:     "simulate the web clients of a whole company",
 		UsageText: "klatch bench company [flags]",
 		Description: "It seeds a store, starts its own nodes, and plays a morning rush, steady work, a restart and an all-hands meeting over TLS.\n" +
 			"The exit code is 1 if the run failed or exceeded a bound.\n\n" +
 			"Examples:\n   klatch bench company --stores stores\n   klatch bench company --users 2000 --page v0.4.0 --phases table",
 		Flags: []cli.Flag{
-			&cli.IntFlag{Name: "users", Usage: "`N` people, each with one page", Value: 10_000},
+			&cli.IntFlag{Name: "users", Usage: "`N` people, each with one web client", Value: 10_000},
 			&cli.IntFlag{Name: "messages", Usage: "`N` messages in the store", Value: 1_000_000},
 			&cli.StringFlag{Name: "age", Usage: "`AGE`, old or young: a company that also has private, large and direct rooms; by default 1,000 people with 5,000 or 200 messages each, a warm-up and an erasure"},
 			&cli.StringFlag{Name: "stores", Usage: "keep seeded stores in `DIR` for later runs"},
 			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases, also warm-up, costs, crash and erasure; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
 			&cli.Float64Flag{Name: "length", Usage: "play this `SHARE` of each phase, such as 0.25, at the same rates", Value: 1},
 			&cli.IntFlag{Name: "calls", Usage: "`N` calls in progress on a fake LiveKit, one of them in the room of everybody"},
-			&cli.StringFlag{Name: "page", Usage: "play the web page of this `VERSION`: current, v0.5.0, or v0.4.0, which reads by HTTP and receives every notice", Value: string(company.CurrentPage)},
+			&cli.StringFlag{Name: "page", Usage: "play the web client of this `VERSION`: current, v0.5.0, or v0.4.0, which reads by HTTP and receives every notice", Value: string(company.CurrentPage)},
 			&cli.BoolFlag{Name: "released", Usage: "the same as --page v0.4.0"},
-			&cli.IntFlag{Name: "http-connections", Usage: "all pages together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
+			&cli.IntFlag{Name: "http-connections", Usage: "all clients together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
 			&cli.StringFlag{Name: "binary", Usage: "the `FILE` of klatch to measure", DefaultText: "this one"},
-			&cli.IntFlag{Name: "nodes", Usage: "spread the pages over `N` nodes", Value: 1},
+			&cli.IntFlag{Name: "nodes", Usage: "spread the clients over `N` nodes", Value: 1},
 			&cli.BoolFlag{Name: "spare-node", Usage: "add a node without clients, which --profiles then covers: its CPU is the work that more nodes cannot divide"},
 			&cli.StringFlag{Name: "nats", Usage: "`URL` of NATS servers without a stream of klatch, for stateless nodes"},
 			&cli.StringFlag{Name: "files-bucket", Usage: "`URL` of an empty bucket, for --nats"},

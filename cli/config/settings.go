@@ -175,7 +175,7 @@ var Settings = []setting{
 		Usage: "path under which a proxy passes requests on, such as /chat for https://example.org/chat/",
 		Set:   setBasePath},
 	{Name: "public-url", Value: "URL", Derived: "https and the first --acme-domain",
-		Usage: "address at which people open the page, such as https://chat.example.org; invitation links, cookies, the origin check and the OpenID Connect redirect URI follow it",
+		Usage: "address at which people open the web client, such as https://chat.example.org; invitation links, cookies, the origin check and the OpenID Connect redirect URI follow it",
 		Set:   setPublicURL},
 	{Name: "cors-origins", Live: true, Shape: ListShape, Value: "ORIGIN,...",
 		Usage: "origins whose pages may call REST with a token, such as https://app.example.org, or https://*.example.org for all subdomains",

@@ -39,7 +39,7 @@ type Config struct {
 	// BasePath is the path under which a proxy passes requests on, such as /chat; empty:
 	// none.
 	BasePath string
-	// PublicURL is the address at which people open the page, such as https://example.org/chat.
+	// PublicURL is the address at which people open the web client, such as https://example.org/chat.
 	// Cookies, the origin check (also of Realtime and SocketIO) and the provider's redirect URI
 	// follow it. Empty: they follow each request's Host and TLS.
 	PublicURL string

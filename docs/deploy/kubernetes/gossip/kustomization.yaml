@@ -19,7 +19,7 @@ images:
 configMapGenerator:
   - name: klatch
     literals:
-      # Where people open the page, such as https://chat.example.org.
+      # Where people open the web client, such as https://chat.example.org.
       - KLATCH_PUBLIC_URL=
       # The network of your ingress. Without it all clients share one address, and its limits.
       - KLATCH_TRUSTED_PROXIES=none

@@ -24,7 +24,7 @@ configMapGenerator:
       # Files of the optional Secret klatch-nats.
       # - KLATCH_NATS_CREDS=/etc/klatch/nats/user.creds
       # - KLATCH_NATS_CA=/etc/klatch/nats/ca.crt
-      # Where people open the page, such as https://chat.example.org.
+      # Where people open the web client, such as https://chat.example.org.
       - KLATCH_PUBLIC_URL=
       # The network of your ingress. Without it all clients share one address, and its limits.
       - KLATCH_TRUSTED_PROXIES=none
