@@ -1,6 +1,6 @@
 # The checks of cost, and the benchmarks. They need an idle machine.
 COST_CHECKS := bench-guard check-growth check-queries check-history check-store check-restore check-import \
-	check-starts check-load check-groups check-push check-webhooks check-lists check-page
+	check-starts check-load check-watch check-groups check-push check-webhooks check-lists check-page
 
 .PHONY: bench-costs bench bench-compare bench-peers bin/compare $(COST_CHECKS)
 
@@ -63,6 +63,10 @@ check-load:
 		bin/klatch bench $(STALL) hall
 		bin/klatch bench $(STALL) --stalled 1 hall
 	done
+
+# Reactions in a room of 1,000: watching over Socket.IO costs at most 1.3 times the CPU of WebSocket.
+check-watch:
+	@$(TEST) ./cli/e2e -run TestWatchCost -watch.rounds 5 -v
 
 # A group of 10,000 connected people is attached to a room.
 check-groups:

@@ -61,12 +61,12 @@ info:
     | 4029 | rate limited: too many frames or connections |
 
     **Socket.IO.** The same protocol is served at `/socket.io/` to every client of Socket.IO 3 and 4 (Engine.IO v4, by
-    WebSocket and long-polling), in the main namespace. `auth: {token}` takes the place of `hello`, and takes `markers` too; a token in the
+    WebSocket and long-polling), in the main namespace. `auth: {token}` takes the place of `hello`, and takes `markers` and `watch` too; a token in the
     `Authorization` header or, for pages of the server's own origin, in the cookie counts too. Each message of this document
     is an event of its name with its fields as first argument, and the acknowledgement takes the place of `ref`: it is
     `{ok: true, ...}` with the fields of `ack`, or `{ok: false, error: {code, message, retry_after_ms?, errors?}}`.
     Without one, only failures get a response: the event `error`. Events of the log, `ready` and `checkpoint` have a
-    cursor as last argument: connection state recovery works with it on every node, and where `socket.recovered` is false
+    cursor as last argument, except the totals and the missed events of a watching session: connection state recovery works with it on every node, and where `socket.recovered` is false
     after a return, or `reset` comes, load the newest pages. Byte strings in the `data` of a signal are binary
     attachments both ways, ten at most; if there are more, they come as base64. With `recovery: false` in `auth` no event has
     a second argument: some libraries pass it to the handler. A refused connection is `connect_error` with

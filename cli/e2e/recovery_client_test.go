@@ -25,6 +25,7 @@ type recoveryClient struct {
 	room    string
 	token   string
 	polling bool
+	watches bool
 
 	// Owned by run's goroutine, on which lines hand over their packets.
 	line        recoveryLine
@@ -43,9 +44,10 @@ type recoveryClient struct {
 type recoveryEnds struct{ cut, lost, failed, refused, bid int }
 
 type recoveryAuth struct {
-	Token  string `json:"token"`
-	PID    string `json:"pid,omitempty"`
-	Offset string `json:"offset,omitempty"`
+	Token  string    `json:"token"`
+	PID    string    `json:"pid,omitempty"`
+	Offset string    `json:"offset,omitempty"`
+	Watch  *struct{} `json:"watch,omitempty"`
 
 	forged bool
 }
@@ -149,6 +151,9 @@ func (c *recoveryClient) take(packet string) {
 
 func (c *recoveryClient) connectLocked() {
 	c.asked = recoveryAuth{Token: c.token, PID: c.pid, Offset: c.offset}
+	if c.watches {
+		c.asked.Watch = &struct{}{}
+	}
 	if c.offset != "" && rand.N(recoveryStray) == 0 && c.x.atWar() {
 		c.asked.PID, c.asked.forged = c.pid[:len(c.pid)-4]+"AAAA", true
 	}

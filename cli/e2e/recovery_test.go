@@ -100,7 +100,7 @@ func (x *recovery) gather(start func(*recoveryClient)) {
 	}
 	for i := range x.size.clients {
 		room := x.posters[i%x.size.rooms].room
-		c := &recoveryClient{x: x, room: room, token: x.token(fmt.Sprintf("client-%d", i), room), polling: i/x.size.rooms%10 == 0, record: newRecoveryRecord()}
+		c := &recoveryClient{x: x, room: room, token: x.token(fmt.Sprintf("client-%d", i), room), polling: i/x.size.rooms%10 == 0, watches: i/x.size.rooms%3 == 1, record: newRecoveryRecord()}
 		x.clients = append(x.clients, c)
 		start(c)
 	}

@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -35,7 +36,23 @@ func (w *watchList) parse() (*core.Watch, error) {
 	return watch, err
 }
 
-// FirstWatch returns the watch of hello, if it has one. The engine calls it if the session may watch.
+// parseAuthWatch reads the watch in the auth of Socket.IO: an object, or a string with its JSON.
+func parseAuthWatch(given json.RawMessage) (*core.Watch, error) {
+	var text string
+	if json.Unmarshal(given, &text) == nil { // null becomes empty
+		given = []byte(text)
+	}
+	if len(given) == 0 {
+		return nil, nil
+	}
+	var w watchList
+	if json.Unmarshal(given, &w) != nil {
+		return nil, invalid("watch", "malformed", `watch must be an object with lists of ids, such as {"rooms": [id]}, or {} for nothing`)
+	}
+	return w.parse()
+}
+
+// FirstWatch returns the watch of hello or auth, if it has one. The engine calls it if the session may watch.
 func (c *connection) FirstWatch() *core.Watch {
 	w := c.sessionOpening.Load().watch
 	c.watches = w != nil

@@ -45,7 +45,7 @@ var clientFrames = []clientFrame{
 	{typeSignal, feature.RoomWrite, (*connection).signal, "room name data?", plainAck{}, "Sends an application's own event to the sessions of a room. It is not stored"},
 	{typeListen, feature.RoomWrite, (*connection).listen, "", plainAck{}, "Makes this connection of a bot receive its presses and commands, as interaction"},
 	{typeAnswer, feature.RoomWrite, (*connection).answerInteraction, "id body? failed?", plainAck{}, "Answers an interaction of this connection. Only its user sees body. A late answer is ignored"},
-	{typeWatch, feature.AnyToken, (*connection).watch, "watch", plainAck{}, "Replaces what the session watches, if hello had watch"},
+	{typeWatch, feature.AnyToken, (*connection).watch, "watch", plainAck{}, "Replaces what the session watches, if hello or the auth of Socket.IO had watch"},
 	{typePing, feature.AnyToken, (*connection).ping, "", pongFrame{}, "Requests a pong"},
 }
 

@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -62,6 +63,8 @@ func (c *socketIOClient) decodeFields(p *socketio.Packet, f *frame) error {
 	switch {
 	case commands[name] == nil: // whatever its arguments are
 		err = unknownType(name)
+	case name == typeWatch && len(args) > 0 && isObject(args[0]) && !bytes.Contains(args[0], []byte(`"watch"`)):
+		err = decodeObject(name, join(`{"watch":`, args[0], "}"), f) // the same object as in auth
 	case len(args) > 0:
 		err = decodeObject(name, args[0], f)
 	}

@@ -26,6 +26,8 @@ type auth struct {
 
 	Markers  string  `json:"markers"`  // see parseMarkers
 	Archived *string `json:"archived"` // as in hello, separated by commas
+
+	Watch json.RawMessage `json:"watch"` // see parseAuthWatch
 }
 
 // authSwitch is true or false, with or without quotes.
@@ -61,6 +63,9 @@ func (x *SocketIO) begin(s *socketio.Socket, given json.RawMessage) (c *socketIO
 		return nil, "", err
 	}
 	o := newSessionOpening("")
+	if o.watch, err = parseAuthWatch(a.Watch); err != nil {
+		return nil, "", err
+	}
 	if c.selective = a.Archived != nil; c.selective {
 		if o.archived, err = parseArchived(strings.FieldsFunc(*a.Archived, func(r rune) bool { return r == ',' })); err != nil {
 			return nil, "", err

@@ -53,6 +53,7 @@ func (h *hub) attach(s *Session, from Position, checkpoint bool) (behind Positio
 	}
 	h.listLocked(s)
 	h.sendFoldsLocked(s, false) // it has had its witness
+	h.restoreCursorsLocked(s)
 	h.sendPendingLocked(s)
 	h.sendStatesLocked(s, s.rooms...)
 	if checkpoint {

@@ -1,5 +1,7 @@
 package core
 
+import "slices"
+
 // Some clients resume from the cursor of the last frame that they received, whichever it
 // was. So each frame of an event carries a cursor that is correct at exactly this frame,
 // even if the connection ends right after it (I5):
@@ -19,6 +21,28 @@ package core
 //   - A replay tracks what it has sent to its own session, and uses that position.
 //
 // Frames that are not events have no cursor: the client keeps the previous one.
+//
+// A watching session receives folds late (hub_fold.go), and no cursor may pass them. While it is live, the
+// folds that it lacks therefore precede each frame with a cursor, in the same write. While it catches up,
+// the folds must come last, so only checkpoints have cursors. Rejected: cursors only in checkpoints
+// throughout, because each reconnect would repeat the messages of up to a heartbeat.
+
+// unstampedWire hides the EncodeAt of a wire.
+type unstampedWire struct{ Wire }
+
+// suspendCursors takes the cursors off the events of a watching session, until it is live.
+func (s *Session) suspendCursors() {
+	if _, stamped := s.wire.(StampedWire); stamped && s.watch != nil {
+		s.wire = unstampedWire{s.wire}
+		s.wireIndex = s.engine.hub.wireIndex(s.wire)
+	}
+}
+
+func (h *hub) restoreCursorsLocked(s *Session) {
+	if w, ok := s.wire.(unstampedWire); ok {
+		s.wire, s.wireIndex, s.foldsFirst = w.Wire, slices.Index(h.wires, w.Wire), true
+	}
+}
 
 // place records in entries, which were committed one after the other after a position,
 // which position each of them follows.

@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -118,6 +119,27 @@ func TestAWitnessPrecedesAFold(t *testing.T) {
 	complete.view(me, witness, v.watch).await("the total", is("reaction_count", m.ID))
 }
 
+// Socket.IO's clients resume from their last event, which may be of another room than the fold.
+func TestNoCursorPassesAFold(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	m, me := h.addPoll(), h.people[1]
+	side := h.AddRoom("side", me)
+	live := h.viewOver(stamped{}, me, "", &core.Watch{})
+	h.Succeeds(h.React(bg, h.people[0], h.room, m.ID, "👍", false))
+	live.expect("ready")
+	h.AddPost(me, side, "hi")
+	live.expect("reaction_count message")
+	frames := live.all()
+	h.viewOver(stamped{}, me, frames[2].Cursor, live.watch).expect("ready checkpoint")
+
+	late := h.viewOver(stamped{}, me, frames[0].Cursor, live.watch)
+	late.expect("ready message reaction_count checkpoint")
+	if late.all()[1].Cursor != "" {
+		t.Error("a missed message has a cursor that passes the fold behind it")
+	}
+}
+
 // totalsCache is what a page keeps: totals and its own reactions by subject, and a cursor.
 type totalsCache struct {
 	*viewer
@@ -158,11 +180,10 @@ func (c *totalsCache) apply(frames []string) {
 			Votes []int
 		}
 		c.at.Succeeds(nil, json.Unmarshal([]byte(text), &f))
+		c.cursor = cmp.Or(f.Cursor, c.cursor)
 		switch subject := f.ID.String() + f.Emoji; f.Type {
 		case "reset":
 			c.t.Fatal(text)
-		case "ready", "checkpoint":
-			c.cursor = f.Cursor
 		case "reaction", "reaction_count":
 			if c.values[subject] = f.Count; f.User == c.who.User.String() {
 				if c.values[subject+"me"] = 1; f.Remove {
@@ -188,11 +209,12 @@ func TestFoldModel(t *testing.T) {
 		seeds = 4
 	}
 	for seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { foldModel(t, seed) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { foldModel(t, seed, plain{}) })
+		t.Run(fmt.Sprint(seed, " with cursors"), func(t *testing.T) { foldModel(t, seed, stamped{}) })
 	}
 }
 
-func foldModel(t *testing.T, seed int) {
+func foldModel(t *testing.T, seed int, wire core.Wire) {
 	rng := rand.New(rand.NewPCG(uint64(seed), 0))
 	var config []func(*core.Config)
 	if seed%2 == 1 {
@@ -210,7 +232,7 @@ func foldModel(t *testing.T, seed int) {
 	watches := []*core.Watch{{}, {Rooms: []core.ID{h.room}}}
 	var caches []*totalsCache
 	for i, who := range h.people[:4] {
-		c := &totalsCache{at: nodes[i%2], who: who, viewer: nodes[i%2].view(who, "", watches[i/2])}
+		c := &totalsCache{at: nodes[i%2], who: who, viewer: nodes[i%2].viewOver(wire, who, "", watches[i/2])}
 		c.read(messages)
 		c.apply(c.take())
 		caches = append(caches, c)
@@ -244,7 +266,7 @@ func foldModel(t *testing.T, seed int) {
 			if n != c.at {
 				n.Learn(c.at.Node)
 			}
-			c.at, c.viewer = n, n.view(c.who, c.cursor, watches[rng.IntN(2)])
+			c.at, c.viewer = n, n.viewOver(wire, c.who, c.cursor, watches[rng.IntN(2)])
 		default:
 			c.session.Checkpoint()
 			c.apply(c.take())

@@ -235,6 +235,9 @@ func (h *hub) sendLocked(s *Session, d *delivery) {
 			return
 		}
 	}
+	if s.foldsFirst && d.of != nil {
+		h.sendFoldsLocked(s, true)
+	}
 	if !d.bulk && s.delayed != nil {
 		h.sendDelayedLocked(s) // they share the write
 	}

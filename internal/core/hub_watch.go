@@ -53,8 +53,7 @@ func NewWatch(rooms, members, users []ID) (*Watch, error) {
 
 func (w *Watch) hasUser(id ID) bool { return BlockSet(w.Users).Has(id) }
 
-// watchingConn is an optional interface of Conn. Its wire must not be a StampedWire, whose cursors would
-// pass unsent folds.
+// watchingConn is an optional interface of Conn.
 type watchingConn interface {
 	// FirstWatch returns what the client watches at the start; nil if it has not opted in. It is called
 	// once, before Ready, and only if the session may watch.
@@ -68,7 +67,7 @@ func SetWatch(s *Session, w *Watch) error {
 	defer h.mu.Unlock()
 	old := s.watch
 	if old == nil {
-		return InvalidField("watch", "unknown", "this session does not watch: connect by WebSocket, and send watch in hello with a token that is not limited")
+		return InvalidField("watch", "unknown", "this session does not watch: send watch in hello, or in the auth of Socket.IO, with a token that is not limited")
 	}
 	if s.attached {
 		h.sendDelayedLocked(s)

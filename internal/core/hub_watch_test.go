@@ -90,9 +90,14 @@ func (v *viewer) SendBulk(frame []byte, _ func()) {
 
 func (n *node) view(who *core.Identity, cursor string, w *core.Watch) *viewer {
 	n.t.Helper()
+	return n.viewOver(plain{}, who, cursor, w)
+}
+
+func (n *node) viewOver(wire core.Wire, who *core.Identity, cursor string, w *core.Watch) *viewer {
+	n.t.Helper()
 	v := &viewer{client: newClient(n.t), watch: w}
 	var err error
-	v.session, err = n.Connect(bg, who, v, plain{}, cursor)
+	v.session, err = n.Connect(bg, who, v, wire, cursor)
 	n.Succeeds(nil, err)
 	n.t.Cleanup(v.session.Close)
 	return v

@@ -27,17 +27,18 @@ type Session struct {
 	hasArchived bool // for Ready
 
 	// Guarded by hub.mu.
-	blocks    BlockSet    // owned by Connect until the session is attached
-	watch     *Watch      // nil unless the client has opted in; owned like blocks
-	folded    uint64      // the folds up to this number have been sent
-	complete  *Position   // of the hub when they were sent; nil unless the user blocks somebody
-	place     int         // in hub.groupLocked
-	delayed   []*delivery // see delayLocked
-	rooms     []*room
-	attached  bool
-	mark      uint64
-	witnessed uint64 // hub.batches when it was last sent a witness
-	number    uint64 // hub.attaches when it became live
+	blocks     BlockSet    // owned by Connect until the session is attached
+	watch      *Watch      // nil unless the client has opted in; owned like blocks
+	folded     uint64      // the folds up to this number have been sent
+	complete   *Position   // of the hub when they were sent; nil unless the user blocks somebody
+	place      int         // in hub.groupLocked
+	delayed    []*delivery // see delayLocked
+	rooms      []*room
+	attached   bool
+	foldsFirst bool // it watches, and its events have cursors (hub_cursor.go)
+	mark       uint64
+	witnessed  uint64 // hub.batches when it was last sent a witness
+	number     uint64 // hub.attaches when it became live
 
 	status    atomic.Value // Status
 	closeOnce sync.Once
@@ -58,6 +59,7 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	if w, ok := conn.(watchingConn); ok && !who.scope.Limited() { // it gets the plain notices, which have no profiles and no other rooms
 		s.watch = w.FirstWatch()
 		s.watches = s.watch != nil
+		s.suspendCursors()
 	}
 	s.status.Store(Online)
 	from, resumed, reason := e.resumePoint(ctx, cursor)

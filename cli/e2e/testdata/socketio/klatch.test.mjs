@@ -1,7 +1,7 @@
 // The published clients against klatch.
 import assert from "node:assert/strict";
 import { connect, connected, next, upgraded } from "./clients.mjs";
-import { alone, each, fresh, inbox, insist, order, patience, tell } from "./harness.mjs";
+import { alone, each, fresh, inbox, insist, order, patience, tell, token } from "./harness.mjs";
 import "./uploads.mjs";
 
 each("posts, and others hear it", async ({ open, room, transport, ada, bob }) => {
@@ -170,6 +170,28 @@ each("misses nothing when its node is killed", async ({ open, room, isNewest, ad
     assert.equal(reader.recovered, true);
     assert.deepEqual(resets.items, []);
   }
+});
+
+// I5
+each("watches, and recovers", async ({ t, io, open, room, transport, transports, isNewest, ada, bob }) => {
+  if (!isNewest) return;
+  const b = await open(bob);
+  const a = connect(t, io, "/", { transports, auth: { token: token(ada, [room]), watch: {} } });
+  const heard = inbox(a, "message");
+  const [ready] = await next(a, "ready");
+  assert.equal(ready.watching, true);
+  await upgraded(a, transport);
+  a.auth.watch = { rooms: [ready.rooms.find((r) => r.name === room).id] };
+  assert.deepEqual(await tell(a, "watch", a.auth.watch), { ok: true });
+  await insist(a, "post", { room, body: "seen", nonce: "1" });
+  await heard.until("the first post", (all) => all.length > 0);
+  a.disconnect();
+  await insist(b, "post", { room, body: "missed", nonce: "2" });
+  const back = next(a, "ready");
+  a.connect();
+  assert.equal((await back)[0].watching, true);
+  assert.equal(a.recovered, true);
+  await heard.until("the missed post", (all) => all.some((m) => m.body === "missed"));
 });
 
 // I5
