@@ -2,6 +2,7 @@ package realtime
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -23,8 +24,12 @@ func (x *SocketIO) Relay(c *socketio.Command) {
 	if c.Kind != socketio.CommandEmit || x.sessions.Load() == 0 {
 		return
 	}
-	plain, recovering, refusal := x.relayFrames(c.Event)
-	missed := false
+	var plain, recovering []byte
+	name, refusal := c.Event.EventName(maxAttachments)
+	if refusal == nil {
+		plain, recovering, refusal = x.relayFrames(name, c.Event)
+	}
+	ofWatchers, missed := isWatchedEvent(name), false
 	err := x.handler.engine.Broadcast(x.audienceOf(c), func(conn engine.Conn) {
 		client, _ := conn.(*connection)
 		if client == nil {
@@ -39,7 +44,7 @@ func (x *SocketIO) Relay(c *socketio.Command) {
 			frame = plain
 		}
 		switch {
-		case refusal != nil:
+		case refusal != nil || ofWatchers && client.watches:
 			missed = true
 		case c.Volatile:
 			link.SendVolatile(frame)
@@ -49,7 +54,7 @@ func (x *SocketIO) Relay(c *socketio.Command) {
 	})
 	x.emptyTargets.check((*core.Engine)(x.handler.engine), x.handler.config.Logger, time.Now(), slices.Concat(c.Rooms, c.Except))
 	if missed { // most events of a fleet are for rooms that klatch does not have
-		err = errors.Join(err, refusal)
+		err = errors.Join(err, cmp.Or(refusal, ownEventError(name)))
 	}
 	if err != nil {
 		x.droppedEvents.Do(func() { x.handler.config.Logger.Warn("an event from Redis was not delivered", "err", err) })
@@ -72,13 +77,9 @@ func (x *SocketIO) audienceOf(c *socketio.Command) engine.Audience {
 // relayFrames encodes an event for clients without and with connection state recovery. The
 // latter take a string at the end of any event as their offset, even its name, so they
 // receive null after it.
-func (x *SocketIO) relayFrames(event socketio.Payload) (plain, recovering []byte, err error) {
-	name, err := event.EventName(maxAttachments)
-	if err != nil {
-		return nil, nil, err
-	}
+func (x *SocketIO) relayFrames(name string, event socketio.Payload) (plain, recovering []byte, err error) {
 	if isOwnEvent(name) {
-		return nil, nil, fmt.Errorf("%q is one of klatch's own events: give yours another name", name)
+		return nil, nil, ownEventError(name)
 	}
 	plain = socketio.EventFrame("/", socketio.NoID, event.JSON, event.Attachments)
 	if limit := x.handler.config.Sockets.Config().ReadLimit; len(plain) > limit {
@@ -91,6 +92,10 @@ func (x *SocketIO) relayFrames(event socketio.Payload) (plain, recovering []byte
 	return plain, socketio.EventFrame("/", socketio.NoID, join("", open, ",null]"), event.Attachments), nil
 }
 
+func ownEventError(name string) error {
+	return fmt.Errorf("%q is one of klatch's own events: give yours another name", name)
+}
+
 // isOwnEvent reports whether clients would take an event with this name for klatch's.
 func isOwnEvent(name string) bool {
 	for _, f := range features.All {
@@ -101,4 +106,16 @@ func isOwnEvent(name string) bool {
 		}
 	}
 	return slices.ContainsFunc(serverFrames, func(f serverFrame) bool { return f.name == name && !f.watching && !f.listening })
+}
+
+// isWatchedEvent reports whether only watching clients would take an event with this name for klatch's.
+func isWatchedEvent(name string) bool {
+	for _, f := range features.All {
+		for _, n := range f.Notices {
+			if n.Watched != nil && n.Watched.Frame == name {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(serverFrames, func(f serverFrame) bool { return f.name == name && f.watching })
 }

@@ -19,7 +19,7 @@ type relayClient struct {
 	id string
 }
 
-func (n *node) relayClient(t *testing.T, who account, recovery bool) *relayClient {
+func (n *node) relayClient(t *testing.T, who account, recovery bool, moreAuth ...string) *relayClient {
 	t.Helper()
 	c := &relayClient{speaker: &speaker{node: n, http: &http.Client{Transport: &http.Transport{}, Timeout: patience}}}
 	c.url = n.http.URL + "/socket.io/?EIO=4&transport=polling"
@@ -28,7 +28,7 @@ func (n *node) relayClient(t *testing.T, who account, recovery bool) *relayClien
 	c.url += "&sid=" + session.Sid
 	t.Cleanup(func() { c.post("1"); c.http.CloseIdleConnections() })
 	before := n.engine.Stats().Sessions
-	c.post(fmt.Sprintf(`40{"token":%q,"recovery":%t}`, who.token, recovery))
+	c.post(fmt.Sprintf(`40{"token":%q,"recovery":%t%s}`, who.token, recovery, strings.Join(moreAuth, "")))
 	connected, _, _ := strings.Cut(must(c.get(nil)), "\x1e")
 	noError(t, json.Unmarshal([]byte(connected[2:]), &socket))
 	c.id = socket.Sid

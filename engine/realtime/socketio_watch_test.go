@@ -64,3 +64,17 @@ func TestSocketIOInvalidWatch(t *testing.T) {
 	}
 	want(t, s.call(1, fields{"type": "watch", "watch": fields{}}), fields{"code": "invalid_field"})
 }
+
+// Workers may already emit these names, so only watching clients are spared them.
+func TestRelayKeepsTheNamesOfWatchers(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	ann := n.register("ann")
+	plain, watcher := n.relayClient(t, ann, true), n.relayClient(t, ann, true, `,"watch":{}`)
+	for _, name := range []string{"reaction_count", "poll_results", "shipped"} {
+		n.relay(`["`+name+`",1]`, nil, nil)
+	}
+	if all, some := plain.relayed(), watcher.relayed(); len(all) != 3 || !slices.Equal(some, all[2:]) {
+		t.Errorf("the plain client received %q, and the watching one %q", all, some)
+	}
+}
