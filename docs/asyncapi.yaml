@@ -760,7 +760,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Replaces what the session watches, if hello had watch
+    summary: Replaces what the session watches, if hello or the auth of Socket.IO had watch
 
 components:
   messages:
@@ -1260,7 +1260,7 @@ components:
           type: {const: vote}
     client.watch:
       name: watch
-      summary: Replaces what the session watches, if hello had watch
+      summary: Replaces what the session watches, if hello or the auth of Socket.IO had watch
       payload:
         type: object
         required: [type, watch]
