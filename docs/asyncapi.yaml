@@ -1315,6 +1315,7 @@ components:
         properties:
           by: {$ref: '#/components/schemas/Id', description: Who started it}
           count: {type: integer, description: 'Of participants; 0: there is no call', minimum: 0}
+          declined: {type: boolean, description: Everybody who was rung has declined}
           id: {$ref: '#/components/schemas/Id', description: Its message; absent for the first seconds}
           quiet: {type: boolean, description: 'Somebody was not rung, because the caller has tried too often'}
           ring: {type: boolean, description: The receiver's devices should ring now}

@@ -89,6 +89,7 @@ type Config struct {
 	MCPOAuth bool // people may connect MCP clients to their accounts
 
 	LiveKitURL, LiveKitSecret string // of the media server; empty: no calls
+	LiveKitKey                string // the name of the secret in LiveKit; empty: klatch
 	MeetingURL                string // of another service, with {id}; used only without LiveKit
 
 	LinkPreviews      bool           // administrators may switch them on

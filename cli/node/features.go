@@ -46,7 +46,7 @@ func (n *node) startFeatures(c config.Config, e *core.Engine, store *storage.Sto
 		settings = append(settings, oauth.Config{Documents: outbound.Config{UserAgent: userAgent(), Off: c.OutboundOff}})
 	}
 	if c.LiveKitURL != "" && !c.OutboundOff { // a restored copy would apply its old rights to the original's calls
-		settings = append(settings, calls.Config{URL: c.LiveKitURL, Secret: c.LiveKitSecret, PublicURL: c.PublicURL})
+		settings = append(settings, calls.Config{URL: c.LiveKitURL, Key: c.LiveKitKey, Secret: c.LiveKitSecret, PublicURL: c.PublicURL})
 	} else if c.MeetingURL != "" {
 		settings = append(settings, calls.Config{MeetingURL: c.MeetingURL})
 	}

@@ -20,6 +20,7 @@ func (w *costWorld) callRows() []costRow {
 	return []costRow{
 		row("getCall", "GET", "/call", nil, http.StatusOK),
 		row("declineCall", "POST", "/call/decline", nil, http.StatusNoContent),
+		row("leaveCall", "POST", "/call/leave", costBody{}, http.StatusNoContent),
 		row("restrictInCall", "PUT", "/call/restrictions/ann", costBody{"restriction": "muted"}, http.StatusNoContent),
 		row("createMeetingLink", "POST", "/meeting", nil, http.StatusOK),
 		{op: "adminCheckCalls", ask: func(*costNode, int) costCall {

@@ -150,6 +150,7 @@ func walkCalls(t *testing.T, n *node, admin, ann, bob caller) {
 	ann.do("PUT", "/rooms/standup/call/restrictions/bob", `{"restriction":"removed"}`).want(204)
 	ann.do("GET", "/rooms/standup/call", nil).want(200)
 	bob.do("POST", "/rooms/standup/call/decline", nil).want(204)
+	bob.do("POST", "/rooms/standup/call/leave", map[string]any{}).want(204)
 	ann.do("POST", "/rooms/standup/meeting", nil).want(200)
 	admin.do("POST", "/admin/calls/check", nil).want(200)
 	ann.do("DELETE", "/rooms/standup", nil).want(204)

@@ -84,6 +84,7 @@ var restBodies = map[string]string{
 	"POST /api/v1/admin/purge":                                       `{"user":"$target"}`,
 	"POST /api/v1/rooms/{room}/messages/{id}/press":                  `{"value":"yes"}`,
 	"POST /api/v1/rooms/{room}/commands":                             `{"name":"status"}`,
+	"POST /api/v1/rooms/{room}/call/leave":                           `{}`,
 	"PUT /api/v1/rooms/{room}/call/restrictions/{user}":              `{"restriction":"muted"}`,
 	"PUT /api/v1/me/commands":                                        `{"commands":[{"name":"help"}]}`,
 	"POST /api/v1/admin/bans":                                        `{"user":"$target"}`,

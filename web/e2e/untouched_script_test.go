@@ -24,7 +24,7 @@ var unplayed = map[string]string{
 	"it affects later links only":                                             `adminSetLinkPreviews`,
 	"only moderators see reports, and they poll":                              `reportMessage dismissReport adminDismissReport`,
 	"only the caller sees the response; the bot's posts and edits are played": `runCommand pressButton`,
-	"it needs LiveKit: see call_ringing_test.go and livekit_rights_test.go":   `declineCall restrictInCall`,
+	"it needs LiveKit: see call_ringing_test.go and livekit_rights_test.go":   `declineCall leaveCall restrictInCall`,
 	"it stores the same events as setAvatar, removeAvatar or joinRoom":        `adminSetUserAvatar adminRemoveUserAvatar acceptInvite`,
 	"only an app's own code shows it":                                         `adminSetUserData`,
 }

@@ -15,13 +15,16 @@ import (
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "calls", Summary: "calls: configure and check LiveKit",
-	Records: lifecycle.List(prefixes, openCalls, decisions), Problems: problems,
+	Records: lifecycle.List(prefixes, openCalls, decisions, lastClosed), Problems: problems,
 	Operations: []feature.Operation{{
 		ID: "getCall", Access: feature.RoomRead, Summary: "Who is in a room's call, and whether you may join or start it",
 		Method: "GET", Path: "/rooms/{room}/call", Errors: feature.Conflict, Handler: feature.Handle(show),
 	}, {
 		ID: "declineCall", Access: feature.RoomWrite, Summary: "Stop a direct call from ringing on all your devices",
 		Method: "POST", Path: "/rooms/{room}/call/decline", Handler: feature.Handle(decline),
+	}, {
+		ID: "leaveCall", Access: feature.RoomWrite, Summary: "Leave a direct call, which ends if fewer than two people remain",
+		Method: "POST", Path: "/rooms/{room}/call/leave", Example: `{}`, Errors: feature.Conflict, Handler: feature.Handle(leave),
 	}, {
 		ID: "restrictInCall", Access: feature.RoomManage, Summary: "Mute or remove a member until the room's call ends, or undo that",
 		Method: "PUT", Path: "/rooms/{room}/call/restrictions/{user}", Example: `{"restriction":"muted"}`,
@@ -48,6 +51,7 @@ var Feature = feature.Feature{
 // Config has either URL and Secret, or MeetingURL.
 type Config struct {
 	URL, Secret string // of LiveKit
+	Key         string // the name of the secret; empty: DefaultKey
 	MeetingURL  string // with {id}
 	PublicURL   string // for the check; may be empty
 

@@ -90,7 +90,7 @@ func (c *CallCheck) checkAPI(ctx context.Context, l *livekit) {
 	}
 	c.pass("livekit", l.url)
 	switch {
-	case !accepted && p.ahead > tokenLifetime: // the token has expired there, so the secret may be right
+	case !accepted && p.ahead.Abs() > tokenLifetime: // the token is not valid at that time, so the secret may be right
 		c.fail("clock", p.ahead.String(), "clock")
 		return
 	case p.ahead.Abs() > tokenLifetime:

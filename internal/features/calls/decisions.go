@@ -25,6 +25,7 @@ const (
 	muted    = "muted"
 	removed  = "removed"
 	declined = "declined"
+	left     = "left" // they have pressed Leave, so a direct call does not wait for them
 )
 
 // decisionOf returns the kind of the decision about a user in a room's present call; "" if there is none.
@@ -38,6 +39,19 @@ func decisionOf(from core.Reader, room, user core.ID) (string, error) {
 		return "", err
 	}
 	return d.Kind, err
+}
+
+// allDeclined reports whether nobody has answered a call, and everybody who was rung has declined it.
+func allDeclined(from core.Reader, room core.ID, call openCall) (bool, error) {
+	if call.Answered != 0 {
+		return false, nil
+	}
+	for _, user := range call.Invited {
+		if d, err := decisionOf(from, room, user); d != declined {
+			return false, err
+		}
+	}
+	return len(call.Invited) > 0, nil
 }
 
 func decline(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {

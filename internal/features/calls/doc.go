@@ -20,6 +20,7 @@
 //   - LiveKit's own tokens admit nobody, while its port is private: the node forwards no credentials.
 //   - A call has one line in history. The line and the record of the open call are written together, so any
 //     node can end it. A restart of klatch or of LiveKit continues the call, with the moderators' decisions.
+//   - Nobody stays alone in a direct call, and a reconnect never enters a later call (direct.go).
 //   - Nobody is rung before the caller's media works. A caller cannot tell whether a device has rung.
 //   - A change causes no request, and in a large room no write to everybody (core.SetLiveState).
 //

@@ -67,11 +67,13 @@ func (s *service) judge(all map[core.ID]presence, rooms []core.ID) (differs bool
 		slices.SortFunc(list, func(a, b *participant) int { return byAdmission(*a, *b) })
 	}
 	for _, room := range rooms {
+		direct, err := directCallOf(s.engine, room)
+		failure = cmp.Or(failure, err)
 		for i := range all[room].participants {
 			p := &all[room].participants[i]
 			may, err := rightsOf(s.engine, p.Session.Identity(), room)
 			switch {
-			case p.ended(s.engine) || len(p.Tracks) > maxTracks || slices.Index(admitted[p.user()], p) >= maxCalls:
+			case p.ended(s.engine) || direct.outdates(p.ticket) || len(p.Tracks) > maxTracks || slices.Index(admitted[p.user()], p) >= maxCalls:
 				p.allowed = excluded
 			case err != nil:
 				p.allowed, failure = p.granted(), err

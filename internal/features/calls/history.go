@@ -44,10 +44,11 @@ type openCall struct {
 
 // outcome is the data of an ended call's line, below "klatch".
 type outcome struct {
-	Event   string `json:"event"`
-	Ended   bool   `json:"ended"`
-	Missed  bool   `json:"missed,omitempty"`
-	Seconds int    `json:"seconds,omitempty"` // absent if it is unknown
+	Event    string `json:"event"`
+	Ended    bool   `json:"ended"`
+	Missed   bool   `json:"missed,omitempty"`
+	Declined bool   `json:"declined,omitempty"` // by everybody who was rung; Missed is set too
+	Seconds  int    `json:"seconds,omitempty"`  // absent if it is unknown
 }
 
 func (s *service) listOpen() (map[core.ID]openCall, error) {
@@ -106,7 +107,12 @@ func (s *service) changes() (changes []change, failure error) {
 		answers := func(user core.ID) bool {
 			return slices.Contains(call.Invited, user) || call.Answered == 0 && user != call.By
 		}
-		if slices.ContainsFunc(active, answers) {
+		direct, err := directCallOf(s.engine, room)
+		if failure = cmp.Or(failure, err); direct.closed() {
+			if len(p.participants) == 0 && !p.unread && s.engine.Now().Sub(p.occupiedAt).Abs() >= closedFor {
+				changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return end(b, room, call, p.togetherAt) }})
+			}
+		} else if slices.ContainsFunc(active, answers) {
 			changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return s.answer(b, room, call, active) }})
 		} else if s.isOver(call, p) {
 			changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return end(b, room, call, p.activeAt) }})
@@ -186,10 +192,15 @@ func (s *service) answer(b *core.Batch, room core.ID, call openCall, active []co
 
 // end removes a call's records, and completes its line if that still exists.
 func end(b *core.Batch, room core.ID, call openCall, activeAt time.Time) error {
-	if err := openCalls.RemoveIn(b, core.OfServer, room.String()); err != nil {
+	refused, err := allDeclined(b.Tx, room, call)
+	if err := cmp.Or(err, openCalls.RemoveIn(b, core.OfServer, room.String())); err != nil {
 		return err
 	}
-	if _, err := b.Tx.Room(room); err != nil {
+	r, err := b.Tx.Room(room)
+	if err == nil && r.Direct {
+		err = lastClosed.SetIn(b, core.OfRoom(room), "", call.ID.String())
+	}
+	if err != nil {
 		return core.IgnoreNotFound(err)
 	}
 	decided, err := decisions.List(b.Tx, core.OfRoom(room))
@@ -202,7 +213,7 @@ func end(b *core.Batch, room core.ID, call openCall, activeAt time.Time) error {
 	if line, err := b.Tx.Message(room, call.ID, core.ID{}); err != nil || line.Deleted {
 		return core.IgnoreNotFound(err)
 	}
-	o := outcome{Event: "call", Ended: true, Missed: call.Answered == 0}
+	o := outcome{Event: "call", Ended: true, Missed: call.Answered == 0, Declined: refused}
 	if !o.Missed && !activeAt.IsZero() {
 		o.Seconds = max(1, int(activeAt.Sub(call.Answered.Std()).Round(time.Second).Seconds()))
 	}

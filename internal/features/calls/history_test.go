@@ -175,7 +175,7 @@ func TestRinging(t *testing.T) {
 			w.poll(10)
 			w.livekit.Leave(room.String(), w.bob.User.String())
 		}, lasted + "10"},
-		"declined":  {func(w *world, room core.ID) { w.do(w.bob, "POST /rooms/"+room.String()+"/call/decline") }, missed},
+		"declined":  {func(w *world, room core.ID) { w.do(w.bob, "POST /rooms/"+room.String()+"/call/decline") }, missed + `,"declined":true`},
 		"cancelled": {func(w *world, room core.ID) { w.livekit.Leave(room.String(), w.ann.User.String()) }, missed},
 		"ignored":   {func(w *world, _ core.ID) { w.poll(44) }, missed},
 	} {

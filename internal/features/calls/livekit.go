@@ -2,6 +2,7 @@ package calls
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,8 +15,10 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
+// DefaultKey is the usual name of the API key in LiveKit's configuration.
+const DefaultKey = "klatch"
+
 const (
-	apiKey        = "klatch"
 	tokenLifetime = time.Minute
 	apiTimeout    = 2 * time.Second
 	signalTimeout = 15 * time.Second // until LiveKit accepts a connection
@@ -27,15 +30,15 @@ type object = map[string]any
 
 // livekit is a client of LiveKit's room service. It uses no proxy, and follows no redirect.
 type livekit struct {
-	url, secret string
-	transport   *http.Transport
+	url, key, secret string
+	transport        *http.Transport
 }
 
 func newLiveKit(c Config) *livekit {
 	if c.Dial == nil {
 		c.Dial = (&net.Dialer{Timeout: apiTimeout}).DialContext
 	}
-	return &livekit{c.URL, c.Secret, &http.Transport{
+	return &livekit{c.URL, cmp.Or(c.Key, DefaultKey), c.Secret, &http.Transport{
 		DialContext: c.Dial, TLSHandshakeTimeout: apiTimeout, ResponseHeaderTimeout: signalTimeout,
 		MaxIdleConnsPerHost: maxRequests, IdleConnTimeout: time.Minute,
 	}}
@@ -46,14 +49,16 @@ type statusError int
 
 func (status statusError) Error() string {
 	if status == http.StatusUnauthorized {
-		return "LiveKit refuses the token: its key " + apiKey + " needs the secret of --livekit-secret, and the clocks must agree"
+		return "LiveKit refuses the token: its keys must include --livekit-key with --livekit-secret, and the clocks must agree"
 	}
 	return fmt.Sprintf("LiveKit returned %d %s", int(status), http.StatusText(int(status)))
 }
 
 // send adds a token with some claims to a request, and sends it.
 func (l *livekit) send(r *http.Request, claims jwt.MapClaims) (*http.Response, error) {
-	claims["iss"], claims["exp"] = apiKey, time.Now().Add(tokenLifetime).Unix()
+	now := time.Now()
+	claims["iss"], claims["exp"] = l.key, now.Add(tokenLifetime).Unix()
+	claims["iat"], claims["nbf"] = now.Unix(), now.Unix() // LiveKit's token_revocation takes a token without them for revoked
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(l.secret))
 	if err != nil {
 		return nil, err

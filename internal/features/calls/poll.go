@@ -28,7 +28,8 @@ type presence struct {
 	participants []participant // in order of admission
 	sid          string        // of the room, which LiveKit keeps for a while after all have left
 	used         bool          // media has worked in the room with this SID; after a crash, a failed resume creates an empty one
-	activeAt     time.Time     // when somebody's media last worked; zero: not since this node's start
+	unread       bool          // the last poll could not read the participants
+	sightings
 }
 
 // participant is a connection to a call.
@@ -126,7 +127,7 @@ func (s *service) pollAll() error {
 		if err != nil && s.failures < maxFailures {
 			next[room] = p
 		} else if err != nil || min(now.Sub(p.activeAt), now.Sub(s.backAt)) < 4*rejoinGrace {
-			next[room] = presence{activeAt: p.activeAt} // for the call's duration
+			next[room] = presence{sightings: p.sightings}
 		}
 	}
 	var listed []core.ID
@@ -135,11 +136,12 @@ func (s *service) pollAll() error {
 			if room, err := core.ParseID(rest); err == nil {
 				p := s.rooms[room]
 				p.sid, p.used = info.SID, p.used && (p.sid == info.SID || p.sid == "") // a hurried poll reads no SID
+				p.unread = true
 				next[room], listed = p, append(listed, room)
 			}
 		}
 	}
-	return cmp.Or(err, s.pollRooms(next, listed))
+	return cmp.Or(err, s.pollRooms(next, listed), s.closeOverdue())
 }
 
 // pollRooms reads the participants of some rooms into next, which then becomes the present state. A room that
@@ -162,7 +164,7 @@ func (s *service) pollRooms(next map[core.ID]presence, rooms []core.ID) error {
 				mu.Lock()
 				defer mu.Unlock()
 				p := next[room]
-				p.participants = s.participantsOf(room, list)
+				p.participants, p.unread = s.participantsOf(room, list), false
 				p.used = p.used || slices.ContainsFunc(list, func(p participantInfo) bool { return p.State == "ACTIVE" })
 				next[room], read = p, append(read, room)
 			}
@@ -171,10 +173,9 @@ func (s *service) pollRooms(next map[core.ID]presence, rooms []core.ID) error {
 	}
 	err = cmp.Or(requests.Wait(), s.enforce(prefix, next, read))
 	for _, room := range read {
-		if p := next[room]; len(p.active()) > 0 {
-			p.activeAt = s.engine.Now()
-			next[room] = p
-		}
+		p := next[room]
+		p.note(s.engine.Now())
+		next[room] = p
 	}
 	s.mu.Lock()
 	s.rooms = next

@@ -72,17 +72,36 @@ func (at *seat) roomName() string {
 	return at.prefix + at.room.String()
 }
 
+var errEnded = &core.Error{Code: core.CodeForbidden, Message: "this call has ended: start a new one in a few seconds"}
+
 func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.Addr) error {
 	s, err := serviceOf(c.Engine)
 	if err != nil {
 		return err
 	}
-	c.Engine.CatchUp(r.Context()) // a user whom another node has just removed would get in until the next poll
-	may, err := s.admission(c.Who, c.Room)
-	if err = core.FirstError(c.Engine.CheckIdentity(c.Who), err); err != nil || may.level == excluded {
-		return core.FirstError(err, &core.Error{Code: core.CodeForbidden, Message: may.detail})
+	c.Engine.CatchUp(r.Context())                  // a user whom another node has just removed would get in until the next poll
+	direct, err1 := directCallOf(c.Engine, c.Room) // first, so that a call that closes meanwhile outdates the ticket
+	may, err2 := s.admission(c.Who, c.Room)
+	if err = core.FirstError(c.Engine.CheckIdentity(c.Who), err1, err2); err != nil {
+		return err
 	}
-	return s.forward(w, r, &seat{ticket: newTicket(c.Engine, c.Who, client), room: c.Room, level: may.level})
+	query := r.URL.Query()
+	switch resumed := s.resumedTicket(query, c.Room); {
+	case !query.Has("previous") && resumed.Previous != nil && direct.outdates(resumed):
+		// This is the web client of v0.5.0. After a 403 it would join anew, as if its user had pressed the button.
+		http.Error(w, errEnded.Message, http.StatusServiceUnavailable)
+		return nil
+	case may.level == excluded:
+		return &core.Error{Code: core.CodeForbidden, Message: may.detail}
+	case direct.closed() || query.Has("previous") && query.Get("previous") < direct.previous:
+		return errEnded
+	case direct.overdue(s.present()[c.Room], c.Engine.Now()): // the next poll finds two people, or closes the call
+		http.Error(w, "this call may have ended: try again in a few seconds", http.StatusServiceUnavailable)
+		return nil
+	}
+	at := &seat{ticket: newTicket(c.Engine, c.Who, client), room: c.Room, level: may.level}
+	at.Previous = &direct.previous
+	return s.forward(w, r, at)
 }
 
 func joinTest(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.Addr) error {
@@ -187,7 +206,7 @@ func (s *service) connect(w http.ResponseWriter, upstream io.ReadWriteCloser, ac
 	}
 	var pipes sync.WaitGroup
 	pipes.Go(func() { pipe(browser, handshake, upstream) })
-	pipes.Go(func() { pipe(upstream, string(early), browser) })
+	pipes.Go(func() { pipe(&messageLimit{to: upstream, limit: maxMessage}, string(early), browser) })
 	s.hurry(at.room)
 	go func() {
 		defer release()

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/calls"
@@ -103,6 +106,34 @@ func TestSockets(t *testing.T) {
 			t.Error("a socket outlives the service")
 		}
 		w.may(w.ann, "speak")
+	})
+}
+
+func TestLargeMessageClosesTheSocket(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		conn, err := fakelivekit.Join(t.Context(), w.transport, "http://chat.test", w.bob.token, "tea")
+		w.Must(err)
+		defer conn.Close()
+		w.Succeeds(conn.Write([]byte{0x82, 0xff, 0, 0, 0, 0, 0, 0x20, 0, 1})) // announces 2 MiB and one byte
+		if n, err := conn.Read(make([]byte, 1)); n > 0 || err == nil {
+			t.Error("the frame has reached LiveKit")
+		}
+	})
+}
+
+func TestTokenClaims(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		poll, stop, err := calls.StartStill(w.Engine, calls.Config{URL: "http://livekit.test", Key: "chat", Secret: fakelivekit.Secret, Dial: w.address.DialContext})
+		w.Must(err)
+		if err := poll(); err == nil || !strings.Contains(err.Error(), "--livekit-key") {
+			t.Errorf("with a key that LiveKit lacks: %v", err)
+		}
+		w.Must(stop())
+		claims, now := jwt.MapClaims{}, float64(time.Now().Unix())
+		_, _, err = jwt.NewParser().ParseUnverified(strings.TrimPrefix(w.last.Load().Header.Get("Authorization"), "Bearer "), claims)
+		if err != nil || claims["iss"] != "chat" || claims["iat"] != now || claims["nbf"] != now {
+			t.Errorf("the token has %v, %v", claims, err)
+		}
 	})
 }
 

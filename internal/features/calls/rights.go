@@ -62,9 +62,15 @@ func rightsOf(e *core.Engine, who *core.Identity, room core.ID) (rights, error) 
 // admission is rightsOf with the rules that apply only when a user joins or starts a call.
 func (s *service) admission(who *core.Identity, room core.ID) (rights, error) {
 	r, err := rightsOf(s.engine, who, room)
-	present := s.present()
-	if err != nil || r.level == excluded || present[room].has(who.User) {
+	if err != nil || r.level == excluded {
 		return r, err
+	}
+	if direct, err := directCallOf(s.engine, room); err != nil || direct.closed() {
+		return rights{excluded, "lost", errEnded.Message}, err // the web client of v0.5.0 can explain this reason
+	}
+	present := s.present()
+	if present[room].has(who.User) {
+		return r, nil
 	}
 	calls := 0
 	for _, p := range present {

@@ -26,7 +26,7 @@ const MissedBody = "Missed call."
 func RingOf(e *core.Engine, line *core.Message, user core.ID) (Ring, error) {
 	var data struct{ Klatch outcome }
 	_ = json.Unmarshal(line.Data, &data) // an administrator can replace the data, and the end is then unknown
-	if data.Klatch.Missed {
+	if data.Klatch.Missed && !data.Klatch.Declined {
 		return Missed, nil
 	}
 	if data.Klatch.Ended {

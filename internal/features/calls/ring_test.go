@@ -29,8 +29,9 @@ func TestRingOf(t *testing.T) {
 		w.do(w.cyd, "POST /rooms/"+room.String()+"/call/decline")
 		w.poll(2)
 		are(calls.Settled, calls.Settled, calls.Ringing)
+		w.poll(30)
 		w.livekit.Leave(room.String(), w.bob.User.String())
-		w.poll(44)
+		w.poll(14)
 		are(calls.Settled, calls.Settled, calls.Missed)
 	})
 }

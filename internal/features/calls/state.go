@@ -35,6 +35,7 @@ type CallChanged struct {
 	Ring       bool      `json:"ring,omitempty"`       // the receiver's devices should ring now
 	Unanswered bool      `json:"unanswered,omitempty"` // nobody else has joined this direct call yet
 	Quiet      bool      `json:"quiet,omitempty"`      // somebody was not rung, because the caller has tried too often
+	Declined   bool      `json:"declined,omitempty"`   // everybody who was rung has declined
 }
 
 // shownState is what the sessions of a room were last sent.
@@ -82,16 +83,17 @@ func (s *service) stateOf(room core.ID, p presence, call openCall) (core.LiveSta
 	active := p.active()
 	users, err1 := s.engine.UsersOf(active[:min(len(active), shownUsers)])
 	waiting, rung, err2 := s.ringing(room, p, call)
+	refused, err3 := allDeclined(s.engine.Store(), room, call)
 	notice := CallChanged{
 		Type: noticeType, Room: room, Count: len(active), Users: users, ID: call.ID, By: call.By, Waiting: waiting, Quiet: call.Quiet,
-		Unanswered: call.Answered == 0 && slices.Equal(active, []core.ID{call.By}),
+		Unanswered: call.Answered == 0 && slices.Equal(active, []core.ID{call.By}), Declined: refused,
 	}
 	state, ring := core.LiveState{Notice: &notice, Personal: map[core.ID]any{}}, notice
 	ring.Ring = true
 	for _, user := range rung {
 		state.Personal[user] = &ring
 	}
-	return state, cmp.Or(err1, err2)
+	return state, cmp.Or(err1, err2, err3)
 }
 
 // ringing returns the users for whom the caller waits, and those of them whose devices ring.
@@ -128,10 +130,14 @@ type Call struct {
 	Removed []CallParticipant `json:"removed,omitempty"`
 	Limit   int               `json:"limit"`                                  // of participants
 	May     string            `json:"may" schema:"enum=nothing|listen|speak"` // what the caller could do in it now
-	// Reason says why they may not do more. busy means that they are in too many other calls.
-	Reason string `json:"reason,omitempty" schema:"enum=forbidden|archived|removed|muted|cannot_post|full|busy|slow_mode"`
+	// Reason says why they may not do more. busy means that they are in too many other calls. lost means that
+	// a direct call has just ended, and that the next can start in a few seconds.
+	Reason string `json:"reason,omitempty" schema:"enum=forbidden|archived|removed|muted|cannot_post|full|busy|slow_mode|lost"`
 	Ring   bool   `json:"ring,omitempty"`   // the caller's devices should ring; with no participants, this node is behind or the call is ending
 	Missed bool   `json:"missed,omitempty"` // the caller was rung, and has neither joined nor declined so far
+	// Previous is the ID of the last call that has ended in a direct room. When it grows, the call that you joined is over.
+	Previous string `json:"previous,omitempty"`
+	Ending   bool   `json:"ending,omitempty"` // the direct call is over or past its time limit; wait before you join
 }
 
 // CallParticipant is a user in a call.
@@ -151,7 +157,8 @@ func show(_ context.Context, c *feature.Call, _ feature.None) (Call, error) {
 	decided, err2 := decisions.List(c.Engine.Store(), core.OfRoom(c.Room))
 	may, err3 := s.admission(c.Who, c.Room)
 	_, rung, err4 := s.ringing(c.Room, p, call)
-	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+	direct, err5 := directCallOf(c.Engine, c.Room)
+	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil {
 		return Call{}, err
 	}
 	_, err = c.Engine.Authorize(c.Who, c.Room, core.RightModerate)
@@ -175,6 +182,7 @@ func show(_ context.Context, c *feature.Call, _ feature.None) (Call, error) {
 	out := Call{
 		ID: call.ID, Limit: maxParticipants, May: [...]string{"nothing", "listen", "speak"}[may.level], Reason: may.reason,
 		Ring: slices.Contains(rung, me), Missed: slices.Contains(call.Invited, me) && kinds[me] == "" && !p.has(me),
+		Previous: direct.previous, Ending: direct.closed() || direct.overdue(p, c.Engine.Now()),
 	}
 	out.Participants, err1 = describe(p.active())
 	out.Removed, err2 = describe(gone)

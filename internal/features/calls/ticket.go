@@ -15,14 +15,15 @@ import (
 // ticket says how a participant was admitted. It is their metadata in LiveKit, which the other participants
 // receive. So it is encrypted.
 type ticket struct {
-	Session core.Claims
-	Address netip.Addr
-	Node    string
-	At      core.Time
+	Session  core.Claims
+	Address  netip.Addr
+	Node     string
+	At       core.Time
+	Previous *string // the room's lastClosed at that time; nil from a node of v0.5.0
 }
 
 func newTicket(e *core.Engine, who *core.Identity, address netip.Addr) ticket {
-	return ticket{core.SessionOf(who), address, e.Store().Origin().String(), core.Time(e.Now().UnixMilli())}
+	return ticket{Session: core.SessionOf(who), Address: address, Node: e.Store().Origin().String(), At: core.Time(e.Now().UnixMilli())}
 }
 
 // ended reports whether the session is over, or its address is banned.

@@ -411,12 +411,16 @@ export interface Call {
   limit: number;
   /** What the caller could do in it now */
   may: "nothing" | "listen" | "speak";
+  /** The direct call is over or past its time limit; wait before you join */
+  ending?: boolean;
   /** Its message; absent without a call */
   id?: string;
   /** The caller was rung, and has neither joined nor declined so far */
   missed?: boolean;
-  /** Says why they may not do more. busy means that they are in too many other calls */
-  reason?: "forbidden" | "archived" | "removed" | "muted" | "cannot_post" | "full" | "busy" | "slow_mode";
+  /** The ID of the last call that has ended in a direct room. When it grows, the call that you joined is over */
+  previous?: string;
+  /** Says why they may not do more. busy means that they are in too many other calls. lost means that a direct call has just ended, and that the next can start in a few seconds */
+  reason?: "forbidden" | "archived" | "removed" | "muted" | "cannot_post" | "full" | "busy" | "slow_mode" | "lost";
   /** Lists up to 100 members whom a moderator has removed. Only moderators see it */
   removed?: CallParticipant[];
   /** The caller's devices should ring; with no participants, this node is behind or the call is ending */
@@ -426,6 +430,12 @@ export interface Call {
 /** What one node has found out about its LiveKit. It omits the checks that a failure prevents */
 export interface CallCheck {
   findings: CallFinding[];
+}
+
+/** Says which call a user leaves */
+export interface CallDeparture {
+  /** The call's field previous from the time of joining. A late request thus ends no later call */
+  previous?: string;
 }
 
 /** The result of one check */
@@ -2989,6 +2999,8 @@ export interface ServerCallChanged {
   count: number;
   /** Who started it */
   by?: string;
+  /** Everybody who was rung has declined */
+  declined?: boolean;
   /** Its message; absent for the first seconds */
   id?: string;
   /** Somebody was not rung, because the caller has tried too often */

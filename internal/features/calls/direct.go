@@ -1,0 +1,202 @@
+package calls
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
+)
+
+// A direct call ends when the last other person presses Leave, or when it has not had two people for aloneFor.
+// A node counts only what it has seen. So after a start it ends a call that has one person, who may have been
+// alone for hours. The end has three steps:
+//
+//  1. Any node closes the call, by storing its ID in lastClosed. The room now admits nobody.
+//  2. Polls remove the participants, because their tickets name an earlier value of lastClosed.
+//  3. The elected node completes the line when the room has been empty for closedFor. The next call can start.
+//
+// A browser that reconnects names the value with which it first joined. So it can neither start nor answer
+// a later call by itself.
+
+const (
+	aloneFor     = 30 * time.Second
+	answerGrace  = 5 * time.Second  // after the last ring
+	connectGrace = 15 * time.Second // for the media of somebody who was admitted in time
+	// The web client of v0.5.0 joins again at once when it is removed, and gives up only if it is refused.
+	closedFor = 5 * time.Second
+)
+
+// lastClosed has the ID of the latest closed call of a direct room. IDs sort by time, also as text.
+var lastClosed = core.RecordType[string]{Name: "call.closed" + core.RecordMaximum, Owner: lifecycle.Room, NoCopy: true}
+
+// directCall is the stored state of a direct room. It is zero for other rooms.
+type directCall struct {
+	openCall
+	previous string // from lastClosed
+}
+
+func directCallOf(e *core.Engine, room core.ID) (directCall, error) {
+	if r, err := e.Store().Room(room); err != nil || !r.Direct {
+		return directCall{}, core.IgnoreNotFound(err)
+	}
+	previous, _, err1 := lastClosed.Get(e.Store(), core.OfRoom(room), "")
+	call, _, err2 := openCalls.Get(e.Store(), core.OfServer, room.String())
+	return directCall{call, previous}, cmp.Or(err1, err2)
+}
+
+func (d directCall) closed() bool { return !d.ID.IsZero() && d.ID.String() == d.previous }
+
+// outdates reports whether a ticket belongs to a closed call.
+func (d directCall) outdates(t ticket) bool {
+	if t.Previous == nil {
+		return d.closed()
+	}
+	return *t.Previous < d.previous
+}
+
+// overdue reports whether the call has lacked a second person for too long, as far as this node knows.
+func (d directCall) overdue(p presence, now time.Time) bool {
+	limit := d.Answered.Std().Add(aloneFor)
+	if d.Answered == 0 {
+		limit = d.ID.Time().Std().Add(ringFor + answerGrace)
+	}
+	return !d.ID.IsZero() && !now.Before(limit) && now.Sub(p.togetherAt) >= aloneFor
+}
+
+// sightings is what a node remembers of its earlier polls of a room.
+type sightings struct {
+	activeAt   time.Time             // when somebody's media last worked; zero: not since this node's start
+	togetherAt time.Time             // the same for two people at once
+	occupiedAt time.Time             // when LiveKit last had any participant
+	recent     map[core.ID]time.Time // activeAt of each user, for aloneFor; replaced, never changed
+}
+
+// note adds the present participants to the sightings.
+func (p *presence) note(now time.Time) {
+	active, recent := p.active(), map[core.ID]time.Time{}
+	maps.Copy(recent, p.recent)
+	maps.DeleteFunc(recent, func(_ core.ID, at time.Time) bool { return now.Sub(at) >= aloneFor })
+	for _, user := range active {
+		p.activeAt, recent[user] = now, now
+	}
+	p.recent = recent
+	if len(active) > 1 {
+		p.togetherAt = now
+	}
+	if len(p.participants) > 0 {
+		p.occupiedAt = now
+	}
+}
+
+// closeOverdue follows a poll of all rooms. Every node runs it, because the elected one may be of v0.5.0.
+func (s *service) closeOverdue() error {
+	if s.failures > 0 || !s.engine.Ready() {
+		return nil
+	}
+	ctx, cancel := s.step()
+	defer cancel()
+	open, failure := s.listOpen()
+	for room := range open {
+		p, now := s.rooms[room], s.engine.Now()
+		if p.unread || len(p.active()) > 1 {
+			continue
+		}
+		if len(p.participants) > 1 {
+			now = now.Add(-connectGrace)
+		}
+		d, err := directCallOf(s.engine, room)
+		if err == nil && !d.closed() && d.overdue(p, now) {
+			_, err = s.engine.Update(ctx, func(u *core.Update) error { return closeCall(u, room, d.ID) })
+			s.hurry(room)
+		}
+		failure = cmp.Or(failure, err)
+	}
+	return failure
+}
+
+func closeCall(u *core.Update, room, id core.ID) error {
+	if call, _, err := openCalls.Get(u, core.OfServer, room.String()); err != nil || call.ID != id {
+		return err
+	}
+	return lastClosed.Set(u, core.OfRoom(room), "", id.String())
+}
+
+// resumedTicket returns the ticket in the token that LiveKit has sent to a browser, and that the browser
+// presents when it reconnects. The token needs no check: it can only cause a refusal.
+func (s *service) resumedTicket(query url.Values, room core.ID) ticket {
+	var claims struct {
+		jwt.RegisteredClaims
+		Metadata string
+	}
+	_, _, _ = jwt.NewParser().ParseUnverified(query.Get("access_token"), &claims) // a first connection has a placeholder
+	return s.tickets.open(&participantInfo{Identity: claims.Subject, Metadata: claims.Metadata}, room)
+}
+
+// CallDeparture says which call a user leaves.
+type CallDeparture struct {
+	// Previous is the call's field previous from the time of joining. A late request thus ends no later call.
+	Previous string `json:"previous,omitempty"`
+}
+
+func leave(ctx context.Context, c *feature.Call, in CallDeparture) (none feature.None, _ error) {
+	c.Engine.CatchUp(ctx)
+	me := c.Who.User
+	s, err1 := serviceOf(c.Engine)
+	d, err2 := directCallOf(c.Engine, c.Room)
+	may, err3 := rightsOf(c.Engine, c.Who, c.Room)
+	c.Receipt.Position = c.Engine.Position()
+	ringsOthers := len(d.Invited) > 1 && slices.Contains(d.Invited, me)
+	if err := cmp.Or(err1, err2, err3); err != nil || d.ID.IsZero() || in.Previous != d.previous || may.level == excluded || ringsOthers {
+		return none, err
+	}
+	defer s.hurry(c.Room)
+	staying := s.disconnect(ctx, c.Who, c.Room)
+	if staying[me] { // on another device
+		return none, nil
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		for user, at := range s.present()[c.Room].recent {
+			kind, err := decisionOf(u, c.Room, user)
+			if err != nil {
+				return err
+			}
+			if user != me && kind != left && at.After(d.ID.Time().Std()) { // they may be reloading
+				staying[user] = true
+			}
+		}
+		if len(staying) < 2 {
+			return closeCall(u, c.Room, d.ID)
+		}
+		return decisions.Set(u, core.OfRoom(c.Room), me.String(), decision{d.ID, left})
+	})
+}
+
+// disconnect removes a session from a room of LiveKit, and returns the users who are there afterwards. It
+// returns none if LiveKit fails, so that a call can end during an outage too.
+func (s *service) disconnect(ctx context.Context, who *core.Identity, room core.ID) map[core.ID]bool {
+	prefix, _ := s.prefix()
+	name, session := prefix+room.String(), core.SessionOf(who)
+	isOwn := func(p participantInfo) bool {
+		t := s.tickets.open(&p, room)
+		return t.Session.User == session.User && t.Session.ID == session.ID
+	}
+	list, _ := s.livekit.listParticipants(ctx, name)
+	if slices.ContainsFunc(list, isOwn) && s.livekit.setLevel(ctx, name, who.User.String(), excluded) == nil {
+		list, _ = s.livekit.listParticipants(ctx, name) // another person may have left at the same time
+	}
+	users := map[core.ID]bool{}
+	for _, p := range slices.DeleteFunc(list, isOwn) {
+		if user, err := core.ParseID(p.Identity); err == nil {
+			users[user] = true
+		}
+	}
+	return users
+}
