@@ -586,6 +586,7 @@ export const words: Words = {
     started: (name) => `مكالمة من ${name}`,
     youStarted: "بدأت مكالمة",
     inProgress: "جارية",
+    declined: "مرفوضة",
     noAnswer: "لا رد",
     missedFrom: (name) => `مكالمة فائتة من ${name}`,
     incoming: "مكالمة واردة",

@@ -580,6 +580,7 @@ export const words: Words = {
     started: (name) => `${name} hat einen Anruf gestartet`,
     youStarted: "Du hast einen Anruf gestartet",
     inProgress: "Läuft",
+    declined: "Abgelehnt",
     noAnswer: "Keine Antwort",
     missedFrom: (name) => `Verpasster Anruf von ${name}`,
     incoming: "Eingehender Anruf",

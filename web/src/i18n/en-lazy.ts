@@ -469,6 +469,7 @@ export const enLazy = {
     started: (name: string) => `${name} started a call`,
     youStarted: "You started a call",
     inProgress: "In progress",
+    declined: "Declined",
     noAnswer: "No answer",
     missedFrom: (name: string) => `Missed call from ${name}`,
     incoming: "Incoming call",

@@ -580,6 +580,7 @@ export const words: Words = {
     started: (name) => `${name} inició una llamada`,
     youStarted: "Iniciaste una llamada",
     inProgress: "En curso",
+    declined: "Rechazada",
     noAnswer: "Sin respuesta",
     missedFrom: (name) => `Llamada perdida de ${name}`,
     incoming: "Llamada entrante",

@@ -580,6 +580,7 @@ export const words: Words = {
     started: (name) => `${name} a lancé un appel`,
     youStarted: "Vous avez lancé un appel",
     inProgress: "En cours",
+    declined: "Refusé",
     noAnswer: "Pas de réponse",
     missedFrom: (name) => `Appel manqué de ${name}`,
     incoming: "Appel entrant",

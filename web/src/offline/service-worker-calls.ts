@@ -28,8 +28,8 @@ async function stateOf({ room, message }: NotificationData): Promise<State> {
     if (call.id === message && call.ring) return call.participants.length > 0 ? "ringing" : "deserted";
     if (call.id === message) return call.missed ? "missed" : "settled";
     const line = (await (await get(`messages/${message}`)).json()) as Message;
-    const end = (line.data as { klatch?: { ended?: boolean; missed?: boolean } } | undefined)?.klatch;
-    return end?.missed || line.deleted ? "missed" : end?.ended ? "settled" : "unknown";
+    const end = (line.data as { klatch?: { ended?: boolean; missed?: boolean; declined?: boolean } } | undefined)?.klatch;
+    return (end?.missed && !end.declined) || line.deleted ? "missed" : end?.ended ? "settled" : "unknown";
   } catch {
     return "unknown";
   }

@@ -4,15 +4,16 @@ import { signal } from "@preact/signals";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { callIn, type CallChanged } from "../../src/features/calls/calls.ts";
 import { chosen, pushToTalk } from "../../src/features/calls/in-call/preferences.ts";
+import { takeInterrupted } from "../../src/features/calls/reload.ts";
 import { current, join, leave } from "../../src/features/calls/session.ts";
-import { playTone } from "../../src/features/calls/tones.ts";
+import { playOnce, playTone } from "../../src/features/calls/tones.ts";
 import { Chat } from "../../src/state/chat.ts";
 import { http } from "../../src/state/http.ts";
 import { connecting, DisconnectReason, rooms } from "./fake-livekit.ts";
 
 vi.mock("livekit-client", () => import("./fake-livekit.ts"));
 vi.mock("../../src/features/calls/calls.ts", () => ({ callIn: vi.fn() }));
-vi.mock("../../src/features/calls/tones.ts", () => ({ playTone: vi.fn() }));
+vi.mock("../../src/features/calls/tones.ts", () => ({ playOnce: vi.fn(), playTone: vi.fn() }));
 
 class DeviceTrack extends EventTarget {
   readyState = "live";
@@ -89,7 +90,7 @@ for (const [stage, step] of Object.entries({ connect: connecting, prompt: prompt
     await joinRoom();
     await after(end);
     await after(release);
-    expect([state(), live(), sent(), room().state]).toEqual(["", [], [], "disconnected"]);
+    expect([state(), live(), rooms.map((r) => [r.state, r.published.size])]).toEqual(["", [], step === prompting ? [] : [["disconnected", 0]]]);
   });
 
   test(`a switch during the ${stage} sends only to the new call`, async () => {
@@ -97,7 +98,7 @@ for (const [stage, step] of Object.entries({ connect: connecting, prompt: prompt
     await joinRoom();
     await joinRoom("other");
     await after(release);
-    expect([current.value, live(), rooms.map((r) => r.published.size)]).toEqual([{ room: "other", status: "connected" }, ["audio"], [0, 1]]);
+    expect([current.value, live(), rooms.map((r) => r.published.size)]).toEqual([{ room: "other", status: "connected" }, ["audio"], step === prompting ? [1] : [0, 1]]);
   });
 
   test(`muting during the ${stage} holds`, async () => {
@@ -141,7 +142,7 @@ test.each(["forbidden", "archived", "removed", "cannot_post", "full", "busy", "s
 test("a failure after signalling is one of media", async () => {
   connecting.mockImplementation((r) => (r.emit("signalConnected"), Promise.reject(new Error("timeout"))));
   await joinRoom();
-  expect([state(), tracks]).toEqual(["failed media", []]);
+  expect([state(), live()]).toEqual(["failed media", []]);
 });
 
 test("without signalling, devices stop at once and negotiation waits", async () => {
@@ -233,7 +234,7 @@ test("a full call costs one request for names, a few videos and no microphone", 
   connecting.mockImplementation((r) => ids.forEach((id) => r.add(id)));
   await joinRoom();
   await after(() => (call.participants = ids.map((id) => ({ user: userOf(id) }))), 60_000);
-  expect([state(), tracks, room().subscribed("microphone"), room().subscribed("camera")]).toEqual(["connected crowded", [], 98, 0]);
+  expect([state(), live(), room().subscribed("microphone"), room().subscribed("camera")]).toEqual(["connected crowded", [], 98, 0]);
   expect(http.request).toHaveBeenCalledTimes(2);
   expect(part("dock")!.textContent).toContain("Name of user0");
   await click("expand");
@@ -248,11 +249,11 @@ test("one arrival is announced by name, and several by their total", async () =>
   expect(part("dock")!.textContent).toContain("5 in the call");
 });
 
-test.each([[false, "unanswered"], [true, "quiet"]])("a direct call rings back until nobody is awaited (quiet: %s)", async (quiet, cause) => {
+test.each(["unanswered", "quiet", "declined"])("a direct call rings back until nobody is awaited (%s)", async (cause) => {
   await joinRoom("direct");
   await after(() => (frame.value = { id: "line", by: "me", unanswered: true, waiting: ["bob"] }));
   expect([state(), tones]).toEqual(["connected", 1]);
-  await after(() => (frame.value = { id: "line", by: "me", unanswered: true, quiet }));
+  await after(() => (frame.value = { id: "line", by: "me", unanswered: true, [cause]: true }));
   expect([state(), tones, live()]).toEqual([`failed ${cause}`, 0, []]);
 });
 
@@ -264,14 +265,70 @@ test("calling again waits for the end of the previous call", async () => {
   expect(state()).toBe("connected");
 });
 
-test("a direct call of two ends only when the other has hung up for good", async () => {
+const departures = () => vi.mocked(http.request).mock.calls.flatMap(([, path, body]) => (path.endsWith("/leave") ? [body] : []));
+
+test("only the server ends a direct call, and each arrival has a sound", async () => {
   await joinRoom("direct");
   await after(() => room().add("bob"));
-  await after(() => room().remove("bob", DisconnectReason.DUPLICATE_IDENTITY), 10_000);
+  await after(() => room().remove("bob", DisconnectReason.CLIENT_INITIATED), 20_000);
+  expect(part("deserted")).not.toBeNull();
   await after(() => room().add("bob"));
-  await after(() => room().remove("bob", DisconnectReason.CLIENT_INITIATED), 1000);
-  await after(() => room().add("bob"), 10_000);
-  expect([state(), tones]).toEqual(["connected", 0]);
-  await after(() => room().remove("bob", DisconnectReason.CLIENT_INITIATED), 4000);
-  expect(state()).toBe("");
+  expect([state(), part("deserted"), vi.mocked(playOnce).mock.calls.length]).toEqual(["connected", null, 2]);
+  call.previous = "line";
+  await after(() => room().drop(DisconnectReason.PARTICIPANT_REMOVED));
+  expect([state(), live(), rooms.length, departures()]).toEqual(["", [], 1, []]);
+});
+
+test("Leave is reported, but not from a tab that was replaced", async () => {
+  call.previous = "earlier";
+  await joinRoom("direct");
+  await after(() => room().drop(DisconnectReason.DUPLICATE_IDENTITY));
+  await click("retry");
+  await click("leave");
+  expect(departures()).toEqual([{ previous: "earlier" }]);
+});
+
+test.each([
+  ["reload", "me", 5000, true],
+  ["reload", "me", 31_000, false],
+  ["reload", "eve", 5000, false],
+  ["back_forward", "me", 5000, false],
+])("a %s as %s after %i ms returns to the call: %s", async (type, user, ms, returns) => {
+  await joinRoom("direct");
+  await click("mute");
+  await after(() => window.dispatchEvent(new Event("pagehide")), ms);
+  vi.spyOn(performance, "getEntriesByType").mockReturnValue([{ type } as PerformanceNavigationTiming]);
+  expect(takeInterrupted(user)).toEqual(returns ? expect.objectContaining({ room: "direct", muted: true, previous: "" }) : undefined);
+  expect([takeInterrupted(user), departures(), live()]).toEqual([undefined, [], []]);
+});
+
+test("a return after the end of its call opens no microphone", async () => {
+  call.previous = "line";
+  await after(() => join(chat, "direct", false, ""));
+  expect([state(), tracks, rooms]).toEqual(["", [], []]);
+});
+
+test("the connection waits for the prompt, and says so", async () => {
+  const release = holdOnce(prompting);
+  await after(() => join(chat, "cafe"), 5000);
+  expect([state(), rooms]).toEqual(["connecting prompt", []]);
+  await after(release);
+  expect([state(), sent()]).toEqual(["connected", ["microphone"]]);
+});
+
+test("the screen stays on during a call, also after the tab was hidden", async () => {
+  const locks = new Set<object>();
+  const request = async () => {
+    const lock = { release: async (): Promise<boolean> => locks.delete(lock) };
+    locks.add(lock);
+    return lock;
+  };
+  Object.assign(navigator, { wakeLock: { request } });
+  await joinRoom();
+  expect(locks.size).toBe(1);
+  locks.clear();
+  await after(() => document.dispatchEvent(new Event("visibilitychange")));
+  expect(locks.size).toBe(1);
+  await click("leave");
+  expect(locks.size).toBe(0);
 });

@@ -32,7 +32,7 @@ export class Room extends EventEmitter {
   canPlaybackAudio = true;
   canPlaybackVideo = true;
   readonly published = new Map<string, LocalTrack>();
-  readonly remoteParticipants = new Map<string, { identity: string; trackPublications: Map<string, RemotePublication> }>();
+  readonly remoteParticipants = new Map<string, { sid: string; identity: string; trackPublications: Map<string, RemotePublication> }>();
   readonly localParticipant = {
     identity: "me",
     isLocal: true,
@@ -64,7 +64,7 @@ export class Room extends EventEmitter {
 
   add(identity: string): void {
     const publications = [new RemotePublication("audio", "microphone"), new RemotePublication("video", "camera")];
-    this.remoteParticipants.set(identity, { identity, trackPublications: new Map(publications.map((p) => [p.source, p])) });
+    this.remoteParticipants.set(identity, { sid: identity, identity, trackPublications: new Map(publications.map((p) => [p.source, p])) });
     this.emit("participantConnected");
   }
 

@@ -4,6 +4,7 @@ import type { CallFinding } from "@klatch/client";
 import type { AdminWords } from "../../i18n/admin/en.ts";
 import { base } from "../../offline/base-path.ts";
 import { joinQuery, probe, type Probe, type Route } from "./call-probe.ts";
+import { probeTurn } from "./turn-probe.ts";
 
 type Check = keyof AdminWords["calls"]["checks"];
 type Problem = keyof AdminWords["calls"]["problems"];
@@ -13,7 +14,8 @@ export type Finding = Omit<CallFinding, "check"> & { check: Check };
 const finding = (check: Check, problem: Problem | false, value = ""): Finding => (problem ? { check, value, status: "failed", problem } : { check, value, status: "ok" });
 
 export async function testCall(cancelled: AbortSignal): Promise<Finding[]> {
-  const url = `${location.origin}${base}api/v1/admin/calls/test/rtc/v1`;
+  const server = `${location.origin}${base}api/v1/admin/calls/test`;
+  const url = `${server}/rtc/v1`;
   const validation = await fetch(`${url}/validate${joinQuery}`, { signal: cancelled, cache: "no-store" });
   const forbidden = forbiddenDevices(validation.headers.get("Permissions-Policy") ?? "").join(", ");
   const page = [finding("https", !isSecureContext && "no_https", location.origin), finding("policy", !!forbidden && "policy", forbidden)];
@@ -24,7 +26,10 @@ export async function testCall(cancelled: AbortSignal): Promise<Finding[]> {
   const by = (route: Route): Promise<Probe> => probe(url, route, decided.signal);
   const any = by("any");
   const [udp, tcp] = await Promise.all([by("udp"), by("tcp")]).finally(() => decided.abort());
-  return [...page, ...diagnose(udp, tcp, await any)];
+  const findings = [...page, ...diagnose(udp, tcp, await any)];
+  if (cancelled.aborted || udp.advertised.length === 0) return findings;
+  const { servers, works } = await probeTurn(server, cancelled);
+  return servers.length > 0 ? [...findings, finding("turn", !works && "turn_failed", servers.join(", "))] : findings;
 }
 
 /** Only Chromium reports the page's policy. In other browsers the header of another response stands for it. */

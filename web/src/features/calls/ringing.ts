@@ -92,6 +92,7 @@ export class Ringing {
     const { chat } = this;
     let seen = "";
     effect(() => {
+      if (current.value?.status === "reconnecting") return; // perhaps to an earlier call
       const room = current.value?.room ?? "";
       const { id, by } = callIn(chat, room) ?? {};
       if (!id || id === seen || by === chat.store.myId || !isIn(room) || !chat.store.rooms.get(room)?.direct) return;

@@ -10,8 +10,8 @@ export const current = signal<{ room: string; status: Status } | undefined>(unde
 
 let session: AbortController | undefined;
 
-/** Joins or starts a room's call, and leaves any other. */
-export function join(chat: Chat, room: string, muted = false): void {
+/** Joins or starts a room's call, and leaves any other. With `previous` it only returns to a call. */
+export function join(chat: Chat, room: string, muted = false, previous?: string): void {
   const before = current.peek();
   if (before?.room === room && before.status !== "failed") return;
   session?.abort();
@@ -19,7 +19,7 @@ export function join(chat: Chat, room: string, muted = false): void {
   const onStatus = (status: Status): void => void (current.value = { room, status });
   onStatus("connecting");
   import("./in-call/start.tsx")
-    .then((m) => m.startCall(chat, { room, muted, left, onStatus, hangUp: leave, joinAgain: (muted) => join(chat, room, muted) }))
+    .then((m) => m.startCall(chat, { room, muted, previous, left, onStatus, hangUp: leave, joinAgain: (muted) => join(chat, room, muted) }))
     .catch(() => {
       if (left.aborted) return;
       leave();

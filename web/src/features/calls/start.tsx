@@ -4,7 +4,9 @@ import type { Chat } from "../../state/chat.ts";
 import { CallHeader } from "./header.tsx";
 import { showIncoming } from "./incoming.tsx";
 import { CallMark, InProgress } from "./presence.tsx";
+import { takeInterrupted } from "./reload.ts";
 import { Ringing } from "./ringing.ts";
+import { join } from "./session.ts";
 import { callSlots } from "./slot.ts";
 
 export function startCalls(chat: Chat): void {
@@ -15,4 +17,6 @@ export function startCalls(chat: Chat): void {
     mark: (room) => <CallMark room={room} />,
     line: (message) => <InProgress line={message} />,
   };
+  const call = takeInterrupted(chat.store.myId);
+  if (call) join(chat, call.room, call.muted, call.previous);
 }

@@ -1,4 +1,4 @@
-// The tones of a call. Each is a buffer that loops, because hidden tabs delay timers.
+// The tones of a call. A repeated tone is a buffer that loops, because hidden tabs delay timers.
 
 import { ownName } from "../../offline/base-path.ts";
 
@@ -10,6 +10,7 @@ const fade = 0.02; // seconds; a sudden edge would click
 const tones = {
   ring: { period: 3, gain: 0.2, notes: [0, 0.8].flatMap((at): Note[] => [[at, 0.16, 659], [at + 0.16, 0.16, 784], [at + 0.32, 0.3, 988]]) },
   ringback: { period: 4, gain: 0.06, notes: [[0, 1, 425] as Note] },
+  arrival: { period: 0.5, gain: 0.15, notes: [[0, 0.14, 523], [0.14, 0.24, 784]] as Note[] },
 };
 
 type Kind = keyof typeof tones;
@@ -26,6 +27,15 @@ function synthesize(kind: Kind): AudioBuffer {
     samples.set(wave, Math.round(start * sampleRate));
   }
   return buffer;
+}
+
+/** Plays a tone once. If the tab may not play audio, the tone is dropped and not delayed. */
+export function playOnce(kind: Kind): void {
+  const audio = new AudioContext();
+  const source = new AudioBufferSourceNode(audio, { buffer: synthesize(kind) });
+  source.connect(audio.destination);
+  source.start();
+  setTimeout(() => void audio.close(), 3000);
 }
 
 /** Repeats a tone until the returned function is called. Of all tabs that want a tone and may play audio, one does. */

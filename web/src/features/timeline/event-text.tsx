@@ -15,13 +15,13 @@ function duration(seconds: number): string {
   return Object.entries(parts).filter(([, n]) => n >= 1).map(([unit, n]) => Math.floor(n).toLocaleString(words.lang, { style: "unit", unit })).join(" ");
 }
 
-const outcomeOf = (m: Message) => (m.data as { klatch?: { missed?: boolean; seconds?: number } } | undefined)?.klatch ?? {};
+const outcomeOf = (m: Message) => (m.data as { klatch?: { missed?: boolean; declined?: boolean; seconds?: number } } | undefined)?.klatch ?? {};
 
 function callText(m: Message, caller: string, own: boolean): string {
-  const { missed, seconds = 0 } = outcomeOf(m);
-  if (missed && !own) return words.calling.missedFrom(caller);
+  const { missed, declined, seconds = 0 } = outcomeOf(m);
+  if (missed && !declined && !own) return words.calling.missedFrom(caller);
   const start = own ? words.calling.youStarted : words.calling.started(caller);
-  const end = missed ? words.calling.noAnswer : duration(seconds);
+  const end = declined ? words.calling.declined : missed ? words.calling.noAnswer : duration(seconds);
   return end ? `${start} · ${end}` : start;
 }
 

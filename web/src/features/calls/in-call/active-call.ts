@@ -11,6 +11,8 @@ export interface ActiveCall {
   expanded: Signal<boolean | undefined>;
   /** Whether the user waits for an answer to a direct call. */
   calling: Signal<boolean>;
+  /** Whether the user is alone in a direct call that somebody had answered. */
+  deserted: Signal<boolean>;
   hangUp(): void;
   joinAgain(muted: boolean): void;
 }

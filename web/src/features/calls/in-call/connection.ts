@@ -6,6 +6,7 @@
 import type { Call } from "@klatch/client";
 import { batch, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
 import type { DisconnectReason, Room } from "livekit-client";
+import { allowOnlyTurn } from "../turn-only.ts";
 import { Capture } from "./capture.ts";
 import { peersOf, subscribeTo, type Peer } from "./peers.ts";
 import { pushToTalk } from "./preferences.ts";
@@ -14,7 +15,8 @@ import { Publisher, type LiveKit } from "./publisher.ts";
 
 export type Status = "connecting" | "connected" | "reconnecting" | "failed";
 
-const manyPeers = 8; // the next one joins muted
+const manyPeers = 8; // the next one joins muted, and without a sound
+const promptHintAfter = 2000;
 const mediaTimeout = 15_000;
 const reconnectTimeout = 30 * 60_000;
 const longSleep = 5 * 60_000; // a hidden tab's timers still run each minute
@@ -40,13 +42,15 @@ export class CallConnection {
   readonly isOver = signal(false);
   readonly maySpeak = signal(true);
   readonly autoplayBlocked = signal(false);
-  /** Whether the user is alone because the last other participant has hung up. */
-  readonly deserted = signal(false);
+  /** Grows whenever somebody joins or returns. */
+  readonly arrivals = signal(0);
   readonly capture = new Capture((problem) => (this.problem.value = problem));
   /** Whether the microphone was off when the call failed. */
   endedMuted = false;
   private link: { room: Room; publisher: Publisher } | undefined; // from the start of an attempt
   private established = false; // the attempt has succeeded
+  private call: Call | undefined; // as last read
+  private connections: readonly string[] = []; // of the other participants
   private refreshing = false;
   private removedAt = -Infinity;
   private lostAt = 0;
@@ -59,6 +63,8 @@ export class CallConnection {
     private readonly url: string,
     private readonly readCall: () => Promise<Call>,
     private readonly blockedUsers: ReadonlySignal<ReadonlySet<string>>,
+    /** The room's last ended call when this stay began. Every connection names it, so that none enters a later call. */
+    public previous?: string,
   ) {
     this.stopFollowing = effect(() => {
       void [this.capture.captured.value, this.capture.turnedOn.microphone.value, blockedUsers.value];
@@ -68,21 +74,29 @@ export class CallConnection {
     document.addEventListener("visibilitychange", this.refreshSoon);
   }
 
-  /** Connects before it asks for the microphone, so that a user who denies it can listen. */
+  /** Asks for the microphone before it connects. A user who denies it can listen. */
   async start(muted: boolean, notBefore?: Promise<void>): Promise<void> {
     const { microphone } = this.capture.turnedOn;
     microphone.value = !muted && !pushToTalk.peek();
     const livekit = await import("livekit-client").catch(() => undefined);
     if (!livekit?.isBrowserSupported()) return this.endWith(livekit ? "unsupported" : "script");
     livekit.setLogLevel("silent"); // it logs each retry as an error
+    allowOnlyTurn();
     await notBefore;
-    const cause = await this.attempt(livekit);
+    let cause = await this.askRefusal();
+    if (!cause && this.call?.may === "speak" && this.call.participants.length < manyPeers) await this.openMicrophone();
+    cause ??= await this.attempt(livekit);
     if (cause) return this.endWith(cause);
-    if (this.closed || !this.maySpeak.peek()) return;
-    if (this.peers.peek().length > manyPeers) {
-      if (microphone.peek()) this.problem.value = { cause: "crowded" };
-      microphone.value = false;
-    } else if (microphone.peek() || pushToTalk.peek()) await this.capture.acquire("microphone");
+    if (this.maySpeak.peek() && microphone.peek()) await this.openMicrophone(); // if the user has unmuted meanwhile
+  }
+
+  /** Until a browser may use the microphone it hides its local address, which LiveKit in the same network may need. */
+  private async openMicrophone(): Promise<void> {
+    if (this.closed || !(this.capture.turnedOn.microphone.peek() || pushToTalk.peek())) return;
+    const hint = setTimeout(() => (this.problem.value ??= { cause: "prompt" }), promptHintAfter);
+    await this.capture.acquire("microphone");
+    clearTimeout(hint);
+    if (this.problem.peek()?.cause === "prompt") this.problem.value = undefined;
   }
 
   turn(input: Input, on: boolean): void {
@@ -143,25 +157,32 @@ export class CallConnection {
   }
 
   private askRefusal(): Promise<Cause | undefined> {
-    return this.readCall().then((call) => (call.may === "nothing" ? (call.reason ?? "forbidden") : undefined), causeOfRequest);
+    return this.readCall().then((call) => {
+      const { previous = "", may, reason = "forbidden" } = (this.call = call);
+      if (previous > (this.previous ??= previous)) return "ended";
+      return may === "nothing" ? reason : undefined;
+    }, causeOfRequest);
   }
 
   /** Connects once, and returns why that has failed. */
   private async attempt(livekit: LiveKit): Promise<Cause | undefined> {
-    const refusal = await this.askRefusal();
-    if (refusal || this.closed) return refusal;
+    if (this.closed) return undefined;
     const room = this.newRoom(livekit);
     let signalled = false;
     room.on("signalConnected", () => (signalled = true));
     this.link = { room, publisher: new Publisher(livekit, room, this.capture) };
     try {
       // The node replaces the token.
-      await room.connect(this.url, "cookie", { autoSubscribe: false, maxRetries: 0, peerConnectionTimeout: mediaTimeout, rtcConfig: { iceServers: [] } });
+      await room.connect(`${this.url}?previous=${this.previous}`, "cookie", { autoSubscribe: false, maxRetries: 0, peerConnectionTimeout: mediaTimeout });
     } catch {
       this.unlink();
       return this.closed ? undefined : ((await this.askRefusal()) ?? (signalled ? "media" : causeOfSocket(this.url)));
     }
     if (this.closed) return void room.disconnect();
+    if (this.status.peek() === "connecting" && room.remoteParticipants.size >= manyPeers) {
+      if (this.capture.turnedOn.microphone.peek()) this.problem.value = { cause: "crowded" };
+      this.capture.release("microphone");
+    }
     this.established = true;
     this.readRoom();
     return undefined;
@@ -176,7 +197,6 @@ export class CallConnection {
       reconnectPolicy: { nextRetryDelayInMs: ({ retryCount }) => retryDelay(retryCount) },
     });
     for (const event of changes) room.on(event, this.refreshSoon);
-    room.on("participantDisconnected", (_, reason) => (this.deserted.value = reason === livekit.DisconnectReason.CLIENT_INITIATED && room.remoteParticipants.size === 0));
     room.on("disconnected", (reason) => void (this.link?.room === room && this.rejoin(livekit, reason)));
     return room;
   }
@@ -191,7 +211,7 @@ export class CallConnection {
       this.removedAt = Date.now();
     }
     for (let attempt = 1; !this.closed; attempt++) {
-      const cause = await this.attempt(livekit);
+      const cause = (await this.askRefusal()) ?? (await this.attempt(livekit));
       if (!cause) return;
       if (!temporary.includes(cause)) return this.endWith(cause);
       await new Promise((resolve) => setTimeout(resolve, retryDelay(attempt)));
@@ -226,7 +246,9 @@ export class CallConnection {
     batch(() => {
       this.peers.value = peersOf(room, this.blockedUsers.peek());
       this.autoplayBlocked.value = !room.canPlaybackAudio || !room.canPlaybackVideo;
-      if (room.remoteParticipants.size > 0) this.deserted.value = false;
+      const connections = [...room.remoteParticipants.values()].map((p) => p.sid);
+      if (connections.length < manyPeers && connections.some((sid) => !this.connections.includes(sid))) this.arrivals.value++;
+      this.connections = connections;
       if (room.state !== "connected") return this.noteLoss();
       this.status.value = "connected";
       void this.applyPermission(room.localParticipant.permissions?.canPublish ?? true);

@@ -107,7 +107,7 @@ function explain({ input, cause }: Problem): string {
   return cause === "denied" && !pagePolicy() ? `${text} ${words.perhapsPolicy}` : text;
 }
 
-function Notices({ call: { line } }: CallProps) {
+function Notices({ call: { line, deserted } }: CallProps) {
   const problem = line.problem.value;
   const live = !line.isOver.value;
   return (
@@ -116,6 +116,11 @@ function Notices({ call: { line } }: CallProps) {
         <div class="call-notice" data-testid="call-problem" data-cause={problem.cause}>
           <p>{explain(problem)}</p>
           {live && line.maySpeak.value && <IconButton name="close" label={common.close} onClick={() => (line.problem.value = undefined)} />}
+        </div>
+      )}
+      {deserted.value && (
+        <div class="call-notice" data-testid="call-deserted">
+          <p>{words.deserted}</p>
         </div>
       )}
       {live && line.autoplayBlocked.value && (

@@ -7,7 +7,7 @@ export type InputCause = "denied" | "system" | "policy" | "missing" | "occupied"
 type ConnectionCause = "offline" | "off" | "session" | "script" | "unsupported" | "websocket" | "server" | "sockets" | "media" | "lost" | "replaced";
 
 /** Why a call has ended, or why the user can or cannot speak. */
-export type Cause = NonNullable<Call["reason"]> | ConnectionCause | "unanswered" | "quiet" | "crowded" | "allowed";
+export type Cause = NonNullable<Call["reason"]> | ConnectionCause | "ended" | "declined" | "prompt" | "unanswered" | "quiet" | "crowded" | "allowed";
 
 export type Problem = { cause: Cause; input?: undefined } | { cause: InputCause; input: Input };
 
