@@ -140,8 +140,10 @@ check-ends: tools
 
 # Calls through a real LiveKit, in Chromium and Firefox: needs Linux, and root or user namespaces.
 # SEED orders the tests, and none starts after twice the SLICE.
-LIVEKIT_VERSION := v1.13.4
-LIVEKIT := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/klatch/livekit-$(LIVEKIT_VERSION)
+# The manual names the version. Not every module proxy has LiveKit's forks of pion, so this builds with the
+# originals, and drops the two options that they lack: WARP and post-quantum DTLS.
+LIVEKIT_VERSION = v$(shell sed -n 's/^version=//p' docs/run/calls.md)
+LIVEKIT = $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/klatch/livekit-$(LIVEKIT_VERSION)
 CALL_TESTS ?= LiveKit|NoCallCode
 
 check-calls: build web/node_modules
@@ -149,7 +151,15 @@ check-calls: build web/node_modules
 	$(TEST) ./internal/testenv/twohosts -twohosts
 	if [ ! -x "$(LIVEKIT)/server" ]; then
 		echo 'compiling LiveKit into $(LIVEKIT): about five minutes, once' >&2
-		GOBIN="$(LIVEKIT)" $(GO) install github.com/livekit/livekit-server/cmd/server@$(LIVEKIT_VERSION)
+		module=github.com/livekit/livekit-server@$(LIVEKIT_VERSION)
+		toolchain=go$$(go list -m -f '{{.GoVersion}}' $$module)
+		rm -rf "$(LIVEKIT)/src"
+		mkdir -p "$(LIVEKIT)"
+		GOTOOLCHAIN=$$toolchain go -C "$(LIVEKIT)" mod download $$module
+		cp -r --no-preserve=mode "$$(go env GOMODCACHE)/$$module" "$(LIVEKIT)/src"
+		sed -i '/^replace /d' "$(LIVEKIT)/src/go.mod"
+		sed -i '/se.EnableSped(/d; s,dtls/v4,dtls/v3,; s/elliptic.X25519MLKEM768, //' "$(LIVEKIT)/src/pkg/rtc/transport.go"
+		GOTOOLCHAIN=$$toolchain $(GO) -C "$(LIVEKIT)/src" build -mod=mod -o ../server ./cmd/server
 	fi
 	$(call limited,200) ./web/e2e -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$(LIVEKIT)/server" -v
 

@@ -17,6 +17,7 @@ import (
 
 const (
 	urlVariable    = "KLATCH_LIVEKIT_URL"
+	keyVariable    = "KLATCH_LIVEKIT_KEY"
 	secretVariable = "KLATCH_LIVEKIT_SECRET"
 )
 
@@ -29,6 +30,7 @@ func callsCommand() *cli.Command {
 			"Examples:\n   klatch admin calls config --address 203.0.113.7\n   klatch admin calls config --address 203.0.113.7 --write /etc/klatch",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "address", Usage: "the `IP` address at which browsers reach LiveKit's machine; required"},
+			&cli.BoolFlag{Name: "advertise-internal", Usage: "also offer browsers the machine's own addresses, for people in the same network behind NAT"},
 			&cli.StringFlag{Name: "bind", Usage: "the private `IP` address at which nodes reach LiveKit; 0.0.0.0 in a container", DefaultText: "127.0.0.1"},
 			&cli.StringFlag{Name: "write", TakesFile: true, Usage: "write livekit.yaml in `DIR`, and add klatch's two settings to klatch.env there"},
 			&cli.StringFlag{Name: "compose", TakesFile: true, Usage: "add all settings to .env in `DIR`, for the Compose files of docs/deploy"},
@@ -40,9 +42,11 @@ func callsCommand() *cli.Command {
 
 // callSetup is a run of klatch admin calls config.
 type callSetup struct {
-	address netip.Addr
-	bind    netip.Addr // zero: unchanged
-	notes   io.Writer
+	address  netip.Addr
+	bind     netip.Addr // zero: unchanged
+	notes    io.Writer
+	key      string // the name of the API key
+	internal *bool  // nil: unchanged
 }
 
 func configureCalls(c *cli.Context) error {
@@ -54,7 +58,10 @@ func configureCalls(c *cli.Context) error {
 	if err := cmp.Or(err1, err2); err != nil {
 		return terminal.UsageErrorf(c, "%w", err)
 	}
-	s := callSetup{address, bind, c.App.ErrWriter}
+	s := callSetup{address: address, bind: bind, notes: c.App.ErrWriter, key: cmp.Or(os.Getenv(keyVariable), calls.DefaultKey)}
+	if c.IsSet("advertise-internal") {
+		s.internal = new(c.Bool("advertise-internal"))
+	}
 	if calls.IsPrivate(address) {
 		s.note("%s is a private address, so only people in that network can call. Behind NAT, give the public address.", address)
 	}
@@ -68,6 +75,7 @@ func configureCalls(c *cli.Context) error {
 	case c.IsSet("compose") && (c.IsSet("write") || c.IsSet("bind")):
 		return terminal.UsageErrorf(c, "--compose cannot be combined with --write or --bind")
 	case c.IsSet("compose"):
+		s.key = calls.DefaultKey // the Compose files have a LiveKit of their own
 		return s.writeCompose(c.String("compose"))
 	case c.IsSet("write"):
 		return s.writeFiles(c.String("write"))
@@ -101,7 +109,7 @@ func (s *callSetup) note(format string, args ...any) { fmt.Fprintf(s.notes, form
 // configure returns an existing configuration, or a new one, with the addresses and a secret. nodeSecret is
 // the one that klatch has already, if any.
 func (s *callSetup) configure(existing, nodeSecret string) (*livekitConfig, error) {
-	l, err := parseLiveKit(cmp.Or(existing, livekitTemplate))
+	l, err := parseLiveKit(existing, s.key)
 	if err != nil {
 		return nil, fmt.Errorf("read the existing configuration of LiveKit: %w", err)
 	}
@@ -113,6 +121,9 @@ func (s *callSetup) configure(existing, nodeSecret string) (*livekitConfig, erro
 		return nil, errors.New("the existing secret has fewer than 32 characters: remove it to get a new one")
 	}
 	l.update(s.address, s.bind, secret)
+	if s.internal != nil {
+		l.advertiseInternal(*s.internal)
+	}
 	return l, nil
 }
 

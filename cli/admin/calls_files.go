@@ -25,6 +25,7 @@ func (s *callSetup) writeFiles(dir string) error {
 	settings, err3 := readOptional(filepath.Join(dir, "klatch.yaml"))
 	var node struct {
 		URL    string `yaml:"livekit-url"`
+		Key    string `yaml:"livekit-key"`
 		Secret string `yaml:"livekit-secret"`
 	}
 	if err := cmp.Or(err1, err2, err3); err != nil {
@@ -34,6 +35,7 @@ func (s *callSetup) writeFiles(dir string) error {
 		return fmt.Errorf("read klatch.yaml: %w", err)
 	}
 	env := envFile{text: variables}
+	s.key = cmp.Or(env.get(keyVariable), node.Key, s.key)
 	secret := cmp.Or(env.get(secretVariable), node.Secret)
 	l, err := s.configure(existing, secret)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -24,15 +25,22 @@ rtc:
 `
 
 // livekitConfig is a configuration of LiveKit. Changes keep the operator's other settings and comments.
-type livekitConfig struct{ document yaml.Node }
+type livekitConfig struct {
+	document yaml.Node
+	key      string // the name of klatch's API key
+}
 
-func parseLiveKit(text string) (*livekitConfig, error) {
-	var l livekitConfig
-	if err := yaml.Unmarshal([]byte(text), &l.document); err != nil {
+// parseLiveKit returns a new configuration if text is empty.
+func parseLiveKit(text, key string) (*livekitConfig, error) {
+	l := livekitConfig{key: key}
+	if err := yaml.Unmarshal([]byte(cmp.Or(text, livekitTemplate)), &l.document); err != nil {
 		return nil, err
 	}
-	if len(l.document.Content) == 0 || l.at("keys", "klatch").IsZero() || l.at("rtc", "node_ip").IsZero() {
-		return nil, errors.New("it lacks keys.klatch or rtc.node_ip, so it may serve another program: add them, or remove it")
+	if text == "" {
+		l.at("keys").Content[0].SetString(key)
+	}
+	if len(l.document.Content) == 0 || l.at("keys", l.key).IsZero() || l.at("rtc", "node_ip").IsZero() {
+		return nil, errors.New("it lacks keys." + key + " or rtc.node_ip, so it may serve another program: add them, or remove it")
 	}
 	return &l, nil
 }
@@ -54,7 +62,7 @@ func (l *livekitConfig) at(path ...string) *yaml.Node {
 	return n
 }
 
-func (l *livekitConfig) secret() string { return l.at("keys", "klatch").Value }
+func (l *livekitConfig) secret() string { return l.at("keys", l.key).Value }
 
 func (l *livekitConfig) update(address, bind netip.Addr, secret string) {
 	advertised, stun := l.at("rtc", "node_ip"), l.at("rtc", "stun_servers")
@@ -62,7 +70,7 @@ func (l *livekitConfig) update(address, bind netip.Addr, secret string) {
 		stun.SetString(net.JoinHostPort(address.String(), port))
 	}
 	advertised.SetString(address.String())
-	l.at("keys", "klatch").SetString(secret)
+	l.at("keys", l.key).SetString(secret)
 	if !bind.IsValid() {
 		return
 	}
@@ -75,6 +83,15 @@ func (l *livekitConfig) update(address, bind netip.Addr, secret string) {
 	} else {
 		*first = yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{item}}
 	}
+}
+
+func (l *livekitConfig) advertiseInternal(on bool) {
+	const name = "advertise_internal_ip"
+	if rtc := l.at("rtc"); l.at("rtc", name).IsZero() {
+		rtc.Content = append(rtc.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: name}, new(yaml.Node))
+	}
+	n := l.at("rtc", name)
+	n.Kind, n.Tag, n.Value = yaml.ScalarNode, "!!bool", strconv.FormatBool(on)
 }
 
 // url returns the URL of the API, by default at the address on which LiveKit listens.

@@ -132,6 +132,26 @@ func TestLiveKitControls(t *testing.T) {
 	bob.callIs("failed")
 }
 
+func TestLiveKitPhoneSideways(t *testing.T) {
+	_, _, ada, bob, _ := liveCafe(t)
+	ada.phone()
+	converse(ada, bob)
+	bob.ClickOn(visible("call-screen"))
+	ada.decodes(bob, "screen_share")
+	ada.shot("call-upright")
+	const imageWidth = `((v) => Math.min(v.clientWidth, v.clientHeight * 16 / 9))(document.querySelector(".call-shared video"))`
+	ada.Eval("window.upright = " + imageWidth)
+	for _, width := range []int64{667, 844} {
+		ada.Run(chromedp.EmulateViewport(width, 375, chromedp.EmulateMobile, chromedp.EmulateTouch, chromedp.EmulateLandscape))
+		ada.Until("see a larger screen", "innerWidth === %d && %s > 1.5 * upright", width, imageWidth)
+		ada.Until("reach all controls", `[...document.querySelectorAll(".call-controls button")].map((b) => b.getBoundingClientRect())
+			.every((r) => r.height >= 40 && r.top >= 0 && r.bottom <= innerHeight && r.right <= innerWidth)`)
+		ada.shot(fmt.Sprint("call-sideways-", width))
+	}
+	ada.ClickOn(visible("call-expand"))
+	ada.Until("see the room again", `document.querySelector(".log").checkVisibility({ visibilityProperty: true })`)
+}
+
 func TestLiveKitDockExplains(t *testing.T) {
 	lab := newCallLab(t)
 	n := lab.newNode()
@@ -202,5 +222,9 @@ func TestLiveKitDockExplains(t *testing.T) {
 	ada.joinCall()
 	ada.untilGet("/rooms/"+direct+"/call", `s.id`)
 	bob.api.call("POST", "/rooms/"+direct+"/call/decline", nil, nil)
-	ada.dockHas("call-problem", "[data-cause=unanswered]")
+	ada.dockHas("call-problem", "[data-cause=declined]")
+	for _, p := range []*talker{ada, bob} {
+		p.Until("read that it was declined", `document.querySelector("[data-testid=log]").textContent.includes("started a call · Declined")`)
+	}
+	ada.shot("call-declined")
 }

@@ -62,19 +62,27 @@ func liveCafe(t *testing.T) (lab *callLab, n *node, ada, bob *talker, room strin
 	t.Helper()
 	lab = newCallLab(t)
 	lab.startLiveKit(lab.config(twohosts.ServerIP))
-	n = lab.newNode()
-	n.start(t)
-	ada, bob = lab.signUp(n.setupLink(t), "ada", "Ada Lovelace"), lab.signUp(n.url(), "bob", "Bob Kahn")
-	room = openCafe(ada.api, bob.api)
-	ada.show(room)
-	bob.show(room)
+	n, ada, bob, room = lab.meet()
 	return lab, n, ada, bob, room
 }
 
-// config returns LiveKit's configuration, with the address that it advertises.
-func (lab *callLab) config(address string) string {
+// meet starts a node, and opens a room for the administrator ada and for bob.
+func (lab *callLab) meet(options ...chromedp.ExecAllocatorOption) (n *node, ada, bob *talker, room string) {
 	lab.t.Helper()
-	cmd := exec.Command(testenv.Klatch(lab.t), "admin", "calls", "config", "--address", address)
+	n = lab.newNode()
+	n.start(lab.t)
+	ada, bob = lab.signUp(n.setupLink(lab.t), "ada", "Ada Lovelace", options...), lab.signUp(n.url(), "bob", "Bob Kahn", options...)
+	bob.dockHas("log", "") // a new user is taken to the first room, which would undo show
+	room = openCafe(ada.api, bob.api)
+	ada.show(room)
+	bob.show(room)
+	return n, ada, bob, room
+}
+
+// config returns LiveKit's configuration, with the address that it advertises.
+func (lab *callLab) config(address string, flags ...string) string {
+	lab.t.Helper()
+	cmd := exec.Command(testenv.Klatch(lab.t), append([]string{"admin", "calls", "config", "--address", address}, flags...)...)
 	cmd.Env = append(serve.Environ(), "KLATCH_LIVEKIT_SECRET="+liveKitSecret)
 	config, err := cmd.Output()
 	check(lab.t, err)

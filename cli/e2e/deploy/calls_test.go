@@ -50,7 +50,7 @@ func TestComposeCalls(t *testing.T) {
 		if !livekit.ReadOnly || !slices.Contains(livekit.CapDrop, "ALL") || livekit.User != "65534:65534" || fmt.Sprint(livekit.Ports) != "[{7881 tcp} {7882 udp}]" {
 			t.Errorf("%s: LiveKit has needless privileges, or other ports than those of media: %+v", setup, livekit)
 		}
-		if version, ok := strings.CutPrefix(livekit.Image, "livekit/livekit-server:v"); !ok || !strings.Contains(string(page), "runs LiveKit "+version+",") {
+		if version, ok := strings.CutPrefix(livekit.Image, "livekit/livekit-server:v"); !ok || !strings.Contains(string(page), "\nversion="+version+"\n") {
 			t.Errorf("%s: %s is not the tested version", setup, livekit.Image)
 		}
 		for name, s := range project.Services {

@@ -26,6 +26,7 @@ const (
 	ServerIP = "198.51.100.1"
 	ClientIP = "198.51.100.2"
 	VacantIP = "198.51.100.3" // on the same network, but nothing responds
+	SecondIP = "198.51.100.4" // of the server, after AddSecondIP
 )
 
 const isolated = "TEST_ISOLATED"
@@ -116,6 +117,7 @@ nft 'table ip host {
 	set closed { type inet_proto . inet_service; }
 	set outside { type ipv4_addr . inet_service; flags dynamic; }
 	chain input { type filter hook input priority 0; meta l4proto . th dport @closed drop; }
+	chain uplink { type filter hook output priority 1; }
 	chain output {
 		type filter hook output priority 0
 		icmp type destination-unreachable accept
@@ -136,6 +138,25 @@ func (n *Network) SetClosed(ports ...string) {
 		rules += fmt.Sprintf("; add element ip host closed { %s . %s }", protocol, number)
 	}
 	n.run(nil, "nft '"+rules+"'")
+}
+
+// AddSecondIP gives the server the address SecondIP too.
+func (n *Network) AddSecondIP() {
+	n.t.Helper()
+	n.run(nil, "ip address add "+SecondIP+"/24 dev wire")
+}
+
+// DropFromClient makes the client's network drop the packets that match an expression of nftables, such as
+// "th dport != 443". The tunnel stays open.
+func (n *Network) DropFromClient(match string) {
+	n.t.Helper()
+	n.run(n.OnClient, "nft 'add rule ip host uplink ip daddr != 127.0.0.0/8 ct status & dnat == 0 "+match+" drop'")
+}
+
+// HideClient makes the client's network drop all UDP from the server, except responses.
+func (n *Network) HideClient() {
+	n.t.Helper()
+	n.run(n.OnClient, "nft 'add rule ip host input iifname wire meta l4proto udp ct state new drop'")
 }
 
 var destination = regexp.MustCompile(`([\d.]+) \. (\d+)`)

@@ -56,7 +56,7 @@ services:
   livekit:
     <<: *hardened
     profiles: [calls]
-    image: livekit/livekit-server:v1.13.4
+    image: livekit/livekit-server:v1.14.0
     user: "65534:65534"
     ports: # never publish 7880: there, removed users could return to a call
       - "7881:7881"

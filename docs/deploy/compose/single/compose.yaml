@@ -26,7 +26,7 @@ services:
   # Only for calls: see docs/run/calls.md.
   livekit:
     profiles: [calls]
-    image: livekit/livekit-server:v1.13.4
+    image: livekit/livekit-server:v1.14.0
     user: "65534:65534"
     ports: # never publish 7880: there, removed users could return to a call
       - "7881:7881"
