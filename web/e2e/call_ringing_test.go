@@ -66,7 +66,7 @@ func TestIncomingCalls(t *testing.T) {
 	leave()
 	ada.hasRings(0)
 	ada.reads("last-message", "Missed call from \u2068Cyd")
-	ada.reads("last-message", "Missed call from \u2068Bob")
+	ada.reads("last-message", "started a call · Declined")
 	ada.Size(1280, 800, "light")
 
 	s.dial(s.bob, withBob)

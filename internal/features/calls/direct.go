@@ -152,15 +152,18 @@ func leave(ctx context.Context, c *feature.Call, in CallDeparture) (none feature
 	s, err1 := serviceOf(c.Engine)
 	d, err2 := directCallOf(c.Engine, c.Room)
 	may, err3 := rightsOf(c.Engine, c.Who, c.Room)
-	c.Receipt.Position = c.Engine.Position()
-	ringsOthers := len(d.Invited) > 1 && slices.Contains(d.Invited, me)
-	if err := cmp.Or(err1, err2, err3); err != nil || d.ID.IsZero() || in.Previous != d.previous || may.level == excluded || ringsOthers {
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return none, err
+	}
+	unchanged := func(*core.Update) error { return nil } // the response still needs a receipt
+	ringsOthers := len(d.Invited) > 1 && slices.Contains(d.Invited, me)
+	if d.ID.IsZero() || in.Previous != d.previous || may.level == excluded || ringsOthers {
+		return none, c.Update(ctx, unchanged)
 	}
 	defer s.hurry(c.Room)
 	staying := s.disconnect(ctx, c.Who, c.Room)
 	if staying[me] { // on another device
-		return none, nil
+		return none, c.Update(ctx, unchanged)
 	}
 	return none, c.Update(ctx, func(u *core.Update) error {
 		for user, at := range s.present()[c.Room].recent {
