@@ -143,6 +143,7 @@ check-ends: tools
 # The manual names the version. Not every module proxy has LiveKit's forks of pion, so this builds with the
 # originals, and drops the two options that they lack: WARP and post-quantum DTLS.
 LIVEKIT_VERSION = v$(shell sed -n 's/^version=//p' docs/run/calls.md)
+LIVEKIT_GO := go1.26.9
 LIVEKIT = $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/klatch/livekit-$(LIVEKIT_VERSION)
 CALL_TESTS ?= LiveKit|NoCallCode
 
@@ -152,14 +153,13 @@ check-calls: build web/node_modules
 	if [ ! -x "$(LIVEKIT)/server" ]; then
 		echo 'compiling LiveKit into $(LIVEKIT): about five minutes, once' >&2
 		module=github.com/livekit/livekit-server@$(LIVEKIT_VERSION)
-		toolchain=go$$(go list -m -f '{{.GoVersion}}' $$module)
 		rm -rf "$(LIVEKIT)/src"
 		mkdir -p "$(LIVEKIT)"
-		GOTOOLCHAIN=$$toolchain go -C "$(LIVEKIT)" mod download $$module
+		GOTOOLCHAIN=$(LIVEKIT_GO) go -C "$(LIVEKIT)" mod download $$module
 		cp -r --no-preserve=mode "$$(go env GOMODCACHE)/$$module" "$(LIVEKIT)/src"
 		sed -i '/^replace /d' "$(LIVEKIT)/src/go.mod"
 		sed -i '/se.EnableSped(/d; s,dtls/v4,dtls/v3,; s/elliptic.X25519MLKEM768, //' "$(LIVEKIT)/src/pkg/rtc/transport.go"
-		GOTOOLCHAIN=$$toolchain $(GO) -C "$(LIVEKIT)/src" build -mod=mod -o ../server ./cmd/server
+		GOTOOLCHAIN=$(LIVEKIT_GO) $(GO) -C "$(LIVEKIT)/src" build -mod=mod -o ../server ./cmd/server
 	fi
 	$(call limited,200) ./web/e2e -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$(LIVEKIT)/server" -v
 

@@ -898,7 +898,7 @@ export interface ClientVote {
   ref?: number;
 }
 
-/** Replaces what the session watches, if hello had watch */
+/** Replaces what the session watches, if hello or the auth of Socket.IO had watch */
 export interface ClientWatch {
   type: "watch";
   /** Says what the client has on screen. In hello it also opts in to passing and folded notices */
