@@ -36,6 +36,9 @@ func (l *targetLog) check(e *core.Engine, log *slog.Logger, now time.Time, targe
 		if kind := kindOfTarget(target); l.isDue(kind, now, false) {
 			if advice := core.AdviseOnTarget(e, target); advice != "" && l.isDue(kind, now, true) {
 				log.Warn("an event from Redis names a target that nobody can be in", "target", fmt.Sprintf("%.100s", target), "remedy", advice)
+			} else if advice == "" && core.IsAmbiguousTarget(e, target) && l.isDue(kind, now, true) {
+				log.Warn("an event from Redis names a room that may be meant as a user", "target", target,
+					"remedy", fmt.Sprintf("write key:%s for the room, or sub:%[1]s for the user", target))
 			}
 		}
 	}

@@ -23,12 +23,13 @@ func TestTargetLog(t *testing.T) {
 		l.check(e, slog.New(slog.NewTextHandler(&out, nil)), now, targets)
 		return out.String()
 	}
-	if got := logged("sub:2", "sub:99", "2", "key:2", "order:7", "tea", who.User.String(), "Zx3_k9QwLm-2Ty8bAAAB"); got != "" {
+	if got := logged("sub:2", "sub:99", "key:2", "order:7", "tea", who.User.String(), "Zx3_k9QwLm-2Ty8bAAAB"); got != "" {
 		t.Errorf("valid targets are logged: %s", got)
 	}
 	for target, remedy := range map[string]string{
 		"user:2": `"write sub:2 for the user"`, "User_2": `"write sub:2 for the user"`, "room:2": `"write key:2 for the room"`,
 		"chat-2": "sub:2 for the user, or key:2 for the room", uuid: "write sub:" + uuid, "user:" + uuid: "write sub:" + uuid,
+		"2":       "write key:2 for the room, or sub:2 for the user",
 		"user:99": "write sub:99, if", "key:3": "create a room", "user:" + strings.Repeat("x", 1<<20): "write sub:xxx",
 	} {
 		now = now.Add(targetPeriod)

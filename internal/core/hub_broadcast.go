@@ -160,3 +160,12 @@ func AdviseOnTarget(e *Engine, ref string) string {
 	}
 	return "create a room with this key or, for a user, write sub: and the sub of their tokens"
 }
+
+// IsAmbiguousTarget reports whether an entry of an Audience reaches a room by its key, although a user has it as subject.
+func IsAmbiguousTarget(e *Engine, ref string) bool {
+	if k, err := e.RoomOfKey(e.store, ref); err != nil || k.State != KeyInUse {
+		return false
+	}
+	_, err := e.store.User(UserOfSubject(ref))
+	return err == nil
+}

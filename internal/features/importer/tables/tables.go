@@ -14,6 +14,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -97,7 +98,27 @@ func Read(ctx context.Context, fsys fs.FS, sink record.Sink, warn func(string)) 
 			return err
 		}
 	}
+	r.warnOfPublicRooms()
 	return nil
+}
+
+// warnOfPublicRooms names the smallest first: a query that forgets a kind of room most often opens direct conversations.
+func (r *reader) warnOfPublicRooms() {
+	const maxNamed = 20
+	public := slices.DeleteFunc(slices.Collect(maps.Values(r.rooms)), func(room *record.Room) bool { return room.Access != record.Public })
+	slices.SortFunc(public, func(a, b *record.Room) int {
+		return cmp.Or(len(a.Members)-len(b.Members), cmp.Compare(a.Place.Line, b.Place.Line))
+	})
+	var names []string
+	for _, room := range public[:min(len(public), maxNamed)] {
+		names = append(names, fmt.Sprintf("%.40q (id %.40q, members: %d)", room.Title, room.ID, len(room.Members)))
+	}
+	if len(public) > maxNamed {
+		names = append(names, fmt.Sprintf("and %d more", len(public)-maxNamed))
+	}
+	if len(names) > 0 {
+		r.warn("every user can read these rooms, because their column private is false: " + strings.Join(names, ", "))
+	}
 }
 
 func (r *reader) user(w *row) error {
