@@ -21,7 +21,7 @@ import (
 //
 //  1. Any node closes the call, by storing its ID in lastClosed. The room now admits nobody.
 //  2. Polls remove the participants, because their tickets name an earlier value of lastClosed.
-//  3. The elected node completes the line when the room has been empty for closedFor. The next call can start.
+//  3. The elected node completes the line when the room is empty. The next call can start.
 //
 // A browser that reconnects names the value with which it first joined. So it can neither start nor answer
 // a later call by itself.
@@ -31,6 +31,7 @@ const (
 	answerGrace  = 5 * time.Second  // after the last ring
 	connectGrace = 15 * time.Second // for the media of somebody who was admitted in time
 	// The web client of v0.5.0 joins again at once when it is removed, and gives up only if it is refused.
+	// So the room stays closed this long after such a client has gone.
 	closedFor = 5 * time.Second
 )
 
@@ -75,7 +76,7 @@ func (d directCall) overdue(p presence, now time.Time) bool {
 type sightings struct {
 	activeAt   time.Time             // when somebody's media last worked; zero: not since this node's start
 	togetherAt time.Time             // the same for two people at once
-	occupiedAt time.Time             // when LiveKit last had any participant
+	unboundAt  time.Time             // when LiveKit last had a participant whose ticket is not Bound
 	recent     map[core.ID]time.Time // activeAt of each user, for aloneFor; replaced, never changed
 }
 
@@ -91,8 +92,8 @@ func (p *presence) note(now time.Time) {
 	if len(active) > 1 {
 		p.togetherAt = now
 	}
-	if len(p.participants) > 0 {
-		p.occupiedAt = now
+	if slices.ContainsFunc(p.participants, func(p participant) bool { return !p.Bound }) {
+		p.unboundAt = now
 	}
 }
 

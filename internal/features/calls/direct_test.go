@@ -122,6 +122,20 @@ func TestLeave(t *testing.T) {
 	})
 }
 
+func TestNextCallStartsAtOnce(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		room := w.direct(w.ann, w.bob.User)
+		for _, who := range []person{w.ann, w.bob} {
+			w.connects(who, room, "previous=", http.StatusSwitchingProtocols)
+			w.annIsIn(room, 4, true)
+		}
+		w.leave(w.bob, room, "")
+		w.annIsIn(room, 4, false)
+		w.connects(w.ann, room, "previous=", http.StatusForbidden)
+		w.connects(w.bob, room, "previous="+w.show(w.bob, room).Previous, http.StatusSwitchingProtocols)
+	})
+}
+
 func TestLeaveInAGroup(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		room := w.talk(w.bob, w.cyd)

@@ -100,7 +100,7 @@ func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.
 		return nil
 	}
 	at := &seat{ticket: newTicket(c.Engine, c.Who, client), room: c.Room, level: may.level}
-	at.Previous = &direct.previous
+	at.Previous, at.Bound = &direct.previous, query.Has("previous")
 	return s.forward(w, r, at)
 }
 

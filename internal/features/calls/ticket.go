@@ -20,6 +20,7 @@ type ticket struct {
 	Node     string
 	At       core.Time
 	Previous *string // the room's lastClosed at that time; nil from a node of v0.5.0
+	Bound    bool    // the client names Previous in each connection, so it cannot enter a later call
 }
 
 func newTicket(e *core.Engine, who *core.Identity, address netip.Addr) ticket {

@@ -228,6 +228,14 @@ test("blocked autoplay gets a button", async () => {
   expect(part("play")).toBeNull();
 });
 
+test("unmuting also starts blocked audio", async () => {
+  connecting.mockImplementation((r) => (r.canPlaybackAudio = false));
+  await joinRoom();
+  await click("mute");
+  await click("mute");
+  expect(part("play")).toBeNull();
+});
+
 test("a full call costs one request for names, a few videos and no microphone", async () => {
   const ids = Array.from({ length: 99 }, (_, i) => `user${i}`);
   chat.store.setBlocked(["user98"]);

@@ -106,6 +106,7 @@ export class CallConnection {
       return;
     }
     if (on && (this.problem.peek()?.input ?? input) === input) this.problem.value = undefined;
+    if (on && this.autoplayBlocked.peek()) this.startPlayback(); // the user has just clicked, and expects to hear the answer
     this.capture.turn(input, on);
   }
 
