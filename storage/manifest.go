@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -21,7 +22,9 @@ import (
 // That is right after a power loss too: a record that only one file has was never confirmed, and
 // the tables that it names were synced before it was written.
 //
-// A store of a release without copies has only its tables to compare with. An interrupted flush
+// The copy may be damaged too, or missing after an older release. Pebble syncs each record before it
+// writes the next, so an unreadable one that has a successor is damage, and the store does not open.
+// For the last record there are only the tables to compare with. An interrupted flush
 // leaves no more in unnamed tables than the write-ahead logs hold, and an interrupted compaction
 // no more than in the tables that it read. If there is more, records are missing, and the store
 // does not open.
@@ -89,6 +92,9 @@ func (s *Store) mendManifest(o *pebble.Options) error {
 	case copied <= length && whole:
 		return nil
 	case copied <= length:
+		if err := checkManifestEnd(disk, name, length); err != nil {
+			return err
+		}
 		return s.compareTables(o, name)
 	case o.ReadOnly:
 		return fmt.Errorf("%w: the list of its tables, %s, is damaged after byte %d; starting the node repairs it from its copy", ErrDamaged, disk.PathBase(name), length)
@@ -125,6 +131,27 @@ func readableManifest(disk vfs.FS, name string) (length int64, whole bool, err e
 			return length, false, err
 		}
 	}
+}
+
+// checkManifestEnd returns ErrDamaged if another record begins after the unreadable one at an offset.
+// Its chunks are those of a write-ahead log (wal.go), without the log's number.
+func checkManifestEnd(disk vfs.FS, name string, offset int64) error {
+	const header, full, first = 4 + 2 + 1, 1, 2
+	f, err := disk.Open(name)
+	if err != nil {
+		return err
+	}
+	b, err := io.ReadAll(f)
+	if err = errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	for b = b[min(int(offset)+header, len(b)):]; len(b) > header; b = b[1:] {
+		size := header + int(binary.LittleEndian.Uint16(b[4:]))
+		if (b[6] == full || b[6] == first) && size <= len(b) && binary.LittleEndian.Uint32(b) == walChecksum(b[6:size]) {
+			return fmt.Errorf("%w: the list of its tables, %s, is damaged after byte %d, and has no intact copy; nothing has been removed", ErrDamaged, disk.PathBase(name), offset)
+		}
+	}
+	return nil
 }
 
 // restoreManifest replaces a manifest with the readable beginning of its copy, at once.

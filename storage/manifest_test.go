@@ -93,3 +93,21 @@ func TestManifestDamage(t *testing.T) {
 		}
 	}
 }
+
+// Write-ahead logs that wait for reuse can be larger than all tables of a small store. They must not
+// make lost records look like an interrupted flush.
+func TestManifestDamageBesideLargeLogs(t *testing.T) {
+	sequential(t)
+	disk := cloneOf(t, agedStores(t)[1].disk)
+	name := manifestName(t, disk)
+	write(t, disk, "data/000099.log", make([]byte, 1<<20))
+	flip(t, disk, name, 34)
+	flip(t, disk, name+copySuffix, 34)
+	s, err := Open("data", Options{FS: disk, Memory: minMemory})
+	if err == nil {
+		s.Close()
+	}
+	if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "no intact copy") {
+		t.Fatalf("opened with %v", err)
+	}
+}
