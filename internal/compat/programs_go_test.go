@@ -26,6 +26,7 @@ func TestProgramsGoTests(t *testing.T) {
 	forReleases(t, released.Selected(t), "engine/client", func(t *testing.T, r released.Release) {
 		source, dir := r.Source(t), t.TempDir()
 		run(t, today(t), `tar -c --exclude '*_test.go' --exclude testdata --exclude node_modules go.mod go.sum *.go bench cli cluster engine internal storage web/*.go web/dist | tar -x -C "$TO"
+			cp -R "$TO/internal/testenv/pipenet" "$TO/internal" # where the tests up to v0.5.0 import this fixture from
 			cp -R "$FROM/docs" "$TO"`, "FROM="+source, "TO="+dir)
 		packages := ""
 		for _, pattern := range goTests {
