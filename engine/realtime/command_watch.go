@@ -2,6 +2,7 @@ package realtime
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -37,12 +38,18 @@ func (w *watchList) parse() (*core.Watch, error) {
 }
 
 // parseAuthWatch reads the watch in the auth of Socket.IO: an object, or a string with its JSON.
+// Apps put their own data into auth too, so it ignores any other value, and an object with only unknown fields.
 func parseAuthWatch(given json.RawMessage) (*core.Watch, error) {
 	var text string
 	if json.Unmarshal(given, &text) == nil { // null becomes empty
 		given = []byte(text)
 	}
-	if len(given) == 0 {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(given, &fields) != nil || fields == nil {
+		return nil, nil
+	}
+	has := func(name string) bool { return fields[name] != nil }
+	if len(fields) > 0 && !slices.ContainsFunc([]string{"rooms", "members", "users", "slow_counts", "details"}, has) {
 		return nil, nil
 	}
 	var w watchList

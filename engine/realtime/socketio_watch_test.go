@@ -53,16 +53,25 @@ func TestSocketIOInvalidWatch(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
-	for _, watch := range []any{true, "all", []any{}, fields{"rooms": "lobby"}, fields{"rooms": []any{"lobby"}}} {
+	for _, watch := range []any{fields{"rooms": "lobby"}, fields{"rooms": []any{"lobby"}}} {
 		s := n.speak(t, overWebSocket, fields{"token": ann.token, "watch": watch})
 		want(t, s.next("error"), fields{"code": "invalid_field"})
 		s.wantClose(engine.CloseUnauthorized)
 	}
-	s := n.speak(t, overWebSocket, fields{"token": ann.token, "watch": nil})
-	if ready := s.next("ready"); ready["watching"] != nil {
-		t.Errorf("without watch: %v", ready)
+}
+
+// A client of an earlier release may have its own data under that name.
+func TestSocketIOUnrelatedWatch(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	ann := n.register("ann")
+	for _, watch := range []any{nil, true, 7, "all", "null", []any{}, fields{"video": "intro"}} {
+		s := n.speak(t, overWebSocket, fields{"token": ann.token, "watch": watch})
+		if ready := s.next("ready"); ready["watching"] != nil {
+			t.Errorf("with watch %v: %v", watch, ready)
+		}
+		want(t, s.call(1, fields{"type": "watch", "watch": fields{}}), fields{"code": "invalid_field"})
 	}
-	want(t, s.call(1, fields{"type": "watch", "watch": fields{}}), fields{"code": "invalid_field"})
 }
 
 // Workers may already emit these names, so only watching clients are spared them.
