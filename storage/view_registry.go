@@ -57,15 +57,20 @@ func (s *Store) EachName(fn func(id core.ID, username, displayName string)) erro
 
 // ScanAccounts implements engine.Scanner.
 func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
-	return s.listAfter([]byte{kindUser}, idKey(kindUser, after), func(k key, v []byte) (bool, error) {
+	records, err := newProber(s.view()) // most accounts lack the records of guests and suspensions
+	if err != nil {
+		return err
+	}
+	err = s.listAfter([]byte{kindUser}, idKey(kindUser, after), func(k key, v []byte) (bool, error) {
 		r := new(userRecord)
 		if err := decodeRecord(v, r); err != nil || !r.exists() {
 			return true, err
 		}
-		role, st, err := r.standing(s, k.ids[0])
+		role, st, err := r.standing(records, k.ids[0])
 		u := core.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
 		return err == nil && fn(core.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
 	})
+	return done(&iterator{records.it, &s.reads}, err)
 }
 
 // ScanRooms implements engine.Scanner.
