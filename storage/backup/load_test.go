@@ -127,7 +127,7 @@ func TestCost(t *testing.T) {
 	}
 	var with, without rate
 	for range 4 {
-		without.measure(c, 6*time.Second)
+		without.measure(c, 3*time.Second) // half before and half after, because posts slow down as the store grows
 		ctx, cancel := context.WithCancel(t.Context())
 		bytes, done := make(chan int64, 1), make(chan error, 1)
 		d, err := NewDirectory(vfs.Default, t.TempDir())
@@ -143,6 +143,7 @@ func TestCost(t *testing.T) {
 		with.measure(c, 6*time.Second)
 		cancel()
 		t.Logf("%d MiB backed up meanwhile, %v", <-bytes>>20, <-done)
+		without.measure(c, 3*time.Second)
 	}
 	slowdown := 1 - with.perSecond()/without.perSecond()
 	t.Logf("%.0f posts/s alone, %.0f during a backup: %.1f %% slower", without.perSecond(), with.perSecond(), 100*slowdown)

@@ -12,9 +12,10 @@ import (
 // no more than its share of the machine's processors and of its disk's time. While nobody posts
 // there are no pauses.
 type pace struct {
-	position func() core.Position
-	last     core.Position
-	factor   float64 // length of the pause, relative to the step before it
+	position  func() core.Position
+	last      core.Position
+	busyUntil time.Time
+	factor    float64 // length of the pause, relative to the step before it
 }
 
 // share is the part of the processors that a backup may use while users post.
@@ -23,6 +24,10 @@ const share = 0.05
 // maxRest limits the pause after a step that took long for another reason.
 const maxRest = 2 * time.Second
 
+// Under load, a commit has many events and takes longer than many steps. So that those steps pause too,
+// the store counts as busy for this long after each event, up to maxRest.
+const busyPerEvent = 2 * time.Millisecond
+
 func newPace(position func() core.Position) *pace {
 	processors := min(runtime.GOMAXPROCS(0), runtime.NumCPU()) // serve adds one to the first
 	return &pace{position: position, last: position(), factor: 1/(share*float64(processors)) - 1}
@@ -30,11 +35,8 @@ func newPace(position func() core.Position) *pace {
 
 // after pauses after a step that took d.
 func (p *pace) after(ctx context.Context, d time.Duration) error {
-	now := p.position()
-	busy := !now.Equal(p.last)
-	p.last = now
-	rest := min(time.Duration(float64(d)*p.factor), maxRest)
-	if !busy || rest <= 0 {
+	rest := p.rest(time.Now(), d)
+	if rest <= 0 {
 		return ctx.Err()
 	}
 	select {
@@ -43,4 +45,17 @@ func (p *pace) after(ctx context.Context, d time.Duration) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// rest returns the length of the pause after a step.
+func (p *pace) rest(now time.Time, step time.Duration) time.Duration {
+	position := p.position()
+	if until := now.Add(min(time.Duration(position.Behind(p.last))*busyPerEvent, maxRest)); until.After(p.busyUntil) {
+		p.busyUntil = until
+	}
+	p.last = position
+	if !now.Before(p.busyUntil) {
+		return 0
+	}
+	return min(time.Duration(float64(step)*p.factor), maxRest)
 }

@@ -47,3 +47,20 @@ func TestPace(t *testing.T) {
 		}
 	})
 }
+
+// A saturated disk commits rarely, so most steps see no new position.
+func TestPaceBetweenSlowCommits(t *testing.T) {
+	var position engine.Position
+	p := newPace(func() engine.Position { return position })
+	p.factor = 4
+	position = position.With(1, 256)
+	start := time.Now()
+	for elapsed := time.Duration(0); elapsed < 200*time.Millisecond; elapsed += 5 * time.Millisecond {
+		if rest := p.rest(start.Add(elapsed), time.Millisecond); rest != 4*time.Millisecond {
+			t.Fatalf("%v after the commit, the pause is %v", elapsed, rest)
+		}
+	}
+	if rest := p.rest(start.Add(maxRest), time.Millisecond); rest != 0 {
+		t.Errorf("on an idle store, the pause is %v", rest)
+	}
+}
