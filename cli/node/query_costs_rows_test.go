@@ -22,6 +22,7 @@ type costRow struct {
 	first, always int
 	why           string
 	page          string // rows of one name cost the same, wherever the page is
+	removed       int    // keys that earlier rows have removed: Pebble passes over them until it compacts
 }
 
 func (r *costRow) name() string { return r.op + ", " + r.what }
@@ -31,7 +32,7 @@ func (r *costRow) name() string { return r.op + ", " + r.what }
 const (
 	costUnread   = engine.UnreadLimit + engine.UnreadLimit/5
 	costMentions = 2 * engine.UnreadLimit
-	costCounts   = costUnread + costMentions
+	costCounts   = costTail + costUnread + costMentions
 	costTail     = 50 // the newest messages, which the first count of a room reads for all its members
 )
 
@@ -240,6 +241,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			}}
 		}
 		own := row(op.ID, op.Path)
+		if caller == "ann" { // the list of her record types passes the saved and scheduled messages of the repeats
+			own.removed = 2 * costRepeats
+		}
 		if op.Creates || op.Method == http.MethodPut {
 			own.always, own.why = costPerItem*costRepeats, "the feature's objects are counted, here one for each repeat"
 		}

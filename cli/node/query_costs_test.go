@@ -163,7 +163,7 @@ func (table costTable) holds(t *testing.T) {
 			if c.steps > c.allowed {
 				t.Errorf("%s, %s: %d keys stepped for %d items, at most %d are allowed", r.name(), c.when, c.steps, c.items, c.allowed)
 			}
-			if c.inner > c.steps+c.seeks+uint64(costEdges+r.always) {
+			if c.inner > c.steps+c.seeks+uint64(costEdges+r.always+r.removed) {
 				t.Errorf("%s, %s: Pebble made %d steps for %d with %d seeks: it passes over old versions", r.name(), c.when, c.inner, c.steps, c.seeks)
 			}
 		}
