@@ -119,6 +119,7 @@ class Parser {
   /** Where at least so many backticks stand that are not a pair within their line. */
   private closing(from: number, ticks: number): (Fence & { line: number }) | null {
     for (let line = from; line < this.lines.length; line++) {
+      if (!this.lines[line]!.includes("```")) continue;
       const runs = [...this.lines[line]!.matchAll(/`{3,}/g)].filter((r) => r[0].length >= ticks);
       if (runs.length % 2 === 1) return { line, index: runs[0]!.index, ticks: runs[0]![0].length };
     }
