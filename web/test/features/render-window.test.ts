@@ -32,3 +32,16 @@ test("only the tall rows that fill the view are drawn, and they do not change th
   expect(measure(list, 432)).toBe(false);
   expect(list.topOf("100")).toBe(3200);
 });
+
+test("a fling draws no rows behind the view, until it slows down", () => {
+  const list = new RenderWindow();
+  list.setKeys(keys);
+  list.widen();
+  list.cover(3200, 3800, "older");
+  expect(list.placed).toMatchObject({ start: 68, end: 119 });
+  expect(list.cover(3200, 3800, "older")).toBe(false);
+  list.cover(3200, 3800, "newer");
+  expect(list.placed).toMatchObject({ start: 100, end: 151 });
+  list.cover(3200, 3800);
+  expect(list.placed).toMatchObject({ start: 68, end: 151 });
+});

@@ -90,16 +90,16 @@ export class HistoryLoader {
     this.prefetched = null;
   }
 
-  async older(key: string): Promise<void> {
+  async older(key: string, size?: { limit: number }): Promise<void> {
     const t = this.store.timeline(key);
     const before = t.span.peek()?.from;
-    if (t.hasOlder && before !== undefined) await this.load(key, "older", { before }, (now, p) => now.addBefore(before, p));
+    if (t.hasOlder && before !== undefined) await this.load(key, "older", { ...size, before }, (now, p) => now.addBefore(before, p));
   }
 
-  async newer(key: string): Promise<void> {
+  async newer(key: string, size?: { limit: number }): Promise<void> {
     const t = this.store.timeline(key);
     const after = t.span.peek()?.to;
-    if (t.hasNewer && after !== undefined) await this.load(key, "newer", { after }, (now, p) => now.addAfter(after, p));
+    if (t.hasNewer && after !== undefined) await this.load(key, "newer", { ...size, after }, (now, p) => now.addAfter(after, p));
   }
 
   /**

@@ -93,8 +93,10 @@ export class Screen {
         // A search may be slow, and would delay the other reads of its frame.
         if (path.startsWith("/search") || (this.holds && !this.holdsHistory && path.includes("/messages?"))) return this.send([{ path, signal, done }]);
         this.reads.push({ path, signal, done });
-        if (this.interactive && !/[?&](before|after)=/.test(path)) this.store.gate.run(this.schedule); // further pages follow scrolling
-        else this.schedule();
+        if (!this.interactive) this.schedule();
+        // Further pages follow scrolling, during which a busy browser delays timers.
+        else if (/[?&](before|after)=/.test(path)) queueMicrotask(() => this.holds || this.flush());
+        else this.store.gate.run(this.schedule);
       });
       if (signal?.aborted) throw new OfflineError(signal.reason);
       if (!result || [400, 401, 413].includes(result.status)) break;

@@ -10,13 +10,16 @@ import { firstFrame } from "../../ui/first-frame.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { afterPaint } from "../../ui/next-frame.ts";
 import { groupEvents, type GroupEntry } from "./event-groups.ts";
+import { Fling } from "./fling.ts";
 import { MessageListReader } from "./message-list-reader.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
 import { extraHeight } from "./row-estimate.ts";
 import { Scroller } from "./scroller.ts";
 
 const loadAhead = 1200; // pixels
-const loadFarAhead = 3500; // for a user who scrolls through more than two pages: a fling must not reach the end
+const loadFarAhead = 3500; // for a user who scrolls through more than two pages
+const flingAhead = 7000; // a fling must not reach the end of what is loaded
+const flingPage = { limit: 200 };
 const hands = ["wheel", "touchstart", "pointerdown", "keydown"]; // what people scroll with
 
 /** What a list needs to know of its room or thread. */
@@ -44,6 +47,7 @@ export class MessageListController {
     return groupEvents(this.timeline.rows.value, this.chat.store);
   });
   private readonly windowed = new RenderWindow();
+  private readonly fling = new Fling();
   private rows: readonly Entry[] = [];
   private scroller: Scroller | null = null;
   private view: HTMLElement | null = null;
@@ -262,7 +266,7 @@ export class MessageListController {
     if (wanted >= 0 && !scroller?.stuck) return this.windowed.coverRow(wanted, scroller?.height || window.innerHeight);
     if (!scroller || scroller.stuck) return this.windowed.coverEnd(scroller?.height || window.innerHeight);
     const top = this.thoughtTop(scroller);
-    return this.windowed.cover(top, top + scroller.height);
+    return this.windowed.cover(top, top + scroller.height, this.fling.direction(performance.now()));
   }
 
   /**
@@ -287,6 +291,7 @@ export class MessageListController {
       scroller.settle();
     } else {
       this.wanted = "";
+      this.fling.move(scroller.travelled, performance.now());
       scroller.note();
       this.opening &&= scroller.stuck;
     }
@@ -348,6 +353,9 @@ export class MessageListController {
     if (gate.closed && scroller.stuck) return gate.queue(() => this.loadMore(), this); // deletions have shortened the list
     const { start, end } = scroller.distances;
     if (this.isOfStart && scroller.stuck && start > this.listTop) return; // a start requests no page that is out of view
+    const flung = this.fling.direction(performance.now());
+    // Where most messages have no row of their own, that distance would take more than a timeline holds.
+    if (flung && (flung === "older" ? start : end) < flingAhead && this.rows.length > timeline.rows.peek().length / 2) return void this.chat.history[flung](this.id, flingPage);
     const ahead = scroller.stuck || this.wanted || this.rows.length <= 100 ? loadAhead : loadFarAhead;
     if (end < ahead && timeline.hasNewer) void this.chat.history.newer(this.id);
     else if (start < ahead && timeline.hasOlder) void this.chat.history.older(this.id);

@@ -66,16 +66,18 @@ export class RenderWindow {
     return { start, end, before: this.tops[start]!, after: this.tops.at(-1)! - this.tops[end]! };
   }
 
-  /** Covers a view of the list, from a pixel to another; tells whether other rows are needed for it. */
-  cover(top: number, bottom: number): boolean {
+  /** Covers a view of the list, from a pixel to another; tells whether other rows are needed for it. A fling needs none behind it. */
+  cover(top: number, bottom: number, flung?: "older" | "newer"): boolean {
     const { start, end } = this.range;
-    const slack = this.margin / 2; // may be used up before rows are changed
+    const above = flung === "newer" ? 0 : this.margin;
+    const below = flung === "older" ? 0 : this.margin;
+    // Half of a margin may be used up before rows are changed.
     const enough =
       start < end &&
-      (start === 0 || this.tops[start]! <= top - slack) &&
-      (end === this.keys.length || this.tops[end]! >= bottom + slack);
+      (start === 0 || this.tops[start]! <= top - above / 2) &&
+      (end === this.keys.length || this.tops[end]! >= bottom + below / 2);
     if (enough && end - start <= mostRows) return false;
-    return this.take(this.indexAt(top - this.margin), this.indexAt(bottom + this.margin) + 1);
+    return this.take(this.indexAt(top - above), this.indexAt(bottom + below) + 1);
   }
 
   /** Covers the end of the list. */

@@ -72,6 +72,11 @@ export class Scroller {
     return scrollTop < Math.min(top, shortest) - 1 || scrollTop > top + 1;
   }
 
+  /** The pixels that the view was scrolled down since we left it. */
+  get travelled(): number {
+    return this.view.scrollTop - this.left.top;
+  }
+
   private get endHidesKept(): boolean {
     const row = this.kept && this.element(this.kept);
     return Boolean(row && this.offsetOf(row) < this.distances.end);
