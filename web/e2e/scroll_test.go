@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"html"
@@ -16,6 +17,7 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -30,6 +32,7 @@ const (
 	scrollShort = 3000 // messages when nothing is measured
 	scrollRows  = 10_000
 	scrollSpeed = 8000 // pixels a second: a page of the screen in a tenth
+	flingPixels = 60_000
 )
 
 // TestScroll goes back through a long room: what is read stays where it is when
@@ -63,8 +66,22 @@ func TestScroll(t *testing.T) {
 		ada.jumps(api, room)
 		return
 	}
+	n.awaitIdle(t)
 	ada.frames(t)
 	ada.holds(t, min(200, (messages-scrollRows)/200)) // up to three pages of 50 each: the beginning is not reached
+}
+
+// awaitIdle waits until the node has indexed its messages and compressed its scripts. A user's browser
+// does not share its cores with that work.
+func (n *node) awaitIdle(t *testing.T) {
+	t.Helper()
+	since, used := time.Now(), n.cpuMillis()
+	testenv.Await(t, 5*time.Minute, "an idle node", func() bool {
+		if now := n.cpuMillis(); now-used > 100 {
+			since, used = time.Now(), now
+		}
+		return time.Since(since) > 2*time.Second
+	})
 }
 
 // holds stands still while older pages come, again and again, and looks in every
@@ -124,20 +141,20 @@ func (w *window) frames(t *testing.T) {
 	first := w.number(`Number(/^row (\d+)/.exec(document.querySelector("[data-testid=body]").textContent)[1])`)
 	w.Run(browsertest.Command(emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: *slowed}))
 	var passed float64
-	events := w.trace(func() {
-		for passed < scrollRows {
-			w.fling(60_000) // under ten seconds
-			passed = first - w.number(`Number(/^row (\d+)/.exec(document.querySelector("[data-testid=body]").textContent)[1])`)
-		}
-	}, "devtools.timeline", "disabled-by-default-devtools.timeline.frame", "devtools.timeline.frame", "toplevel")
+	var events []traceEvent
+	var drawn []float64
+	for passed < scrollRows {
+		fling := w.fling()
+		events, drawn = append(events, fling...), append(drawn, frameIntervals(t, fling)...)
+		passed = first - w.number(`Number(/^row (\d+)/.exec(document.querySelector("[data-testid=body]").textContent)[1])`)
+	}
 	w.Run(browsertest.Command(emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 1}))
-	drawn := intervals(events, "DrawFrame")
+	slices.Sort(drawn)
 	plain := plainFrames(t)
 	t.Logf("a plain list, ms: p50 %.1f, p95 %.1f, most %.1f; within 17 ms %.3f", quantile(plain, 0.5), quantile(plain, 0.95), quantile(plain, 1), within(plain, 17))
 	tasks := w.tasks(events)
 	t.Logf("%.0f rows in %d frames; between frames, ms: p50 %.1f, p95 %.1f, p99 %.1f, most %.1f; within 17 ms %.3f", passed, len(drawn),
 		quantile(drawn, 0.5), quantile(drawn, 0.95), quantile(drawn, 0.99), quantile(drawn, 1), within(drawn, 17))
-	t.Logf("within 25 ms, so that no frame was skipped: %.3f, and %.3f in the plain list", within(drawn, 25), within(plain, 25))
 	t.Logf("tasks of the main thread, ms: p99 %.1f, most %.1f", quantile(tasks, 0.99), quantile(tasks, 1))
 	t.Logf("in the longest: %s", longest(events))
 	t.Logf("CPU: %s", cpuShares(events))
@@ -164,34 +181,43 @@ func plainFrames(t *testing.T) []float64 {
 	t.Cleanup(page.Close)
 	w := openFull(t, "plain", page.URL)
 	w.Run(browsertest.Command(emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: *slowed}))
-	events := w.trace(func() { w.fling(60_000) }, "devtools.timeline", "disabled-by-default-devtools.timeline.frame", "devtools.timeline.frame", "toplevel")
-	return intervals(events, "DrawFrame")
+	return frameIntervals(t, w.fling())
 }
 
-// fling scrolls back by a gesture, as a touchpad does, through the compositor.
-func (w *window) fling(pixels float64) {
+// fling scrolls back by a gesture, as a touchpad does, through the compositor. It returns the trace.
+func (w *window) fling() []traceEvent {
 	w.T.Helper()
-	gesture := input.SynthesizeScrollGestureParams{X: 640, Y: 400, YDistance: pixels, Speed: scrollSpeed, GestureSourceType: input.GestureSourceTypeMouse}
-	w.Run(browsertest.Command(input.SynthesizeScrollGesture, gesture))
+	gesture := input.SynthesizeScrollGestureParams{X: 640, Y: 400, YDistance: flingPixels, Speed: scrollSpeed, GestureSourceType: input.GestureSourceTypeMouse}
+	return w.trace(func() { w.Run(browsertest.Command(input.SynthesizeScrollGesture, gesture)) },
+		"devtools.timeline", "disabled-by-default-devtools.timeline.frame", "devtools.timeline.frame", "toplevel")
 }
 
-// intervals are the milliseconds between the events of a name, of the process that has most of them.
-func intervals(events []traceEvent, name string) []float64 {
-	at := map[int64][]float64{}
+// frameIntervals returns for how many milliseconds a 60 Hz display shows each frame of a fling.
+// It counts refreshes by their numbers. The time of drawing varies within a refresh, which nobody can see.
+func frameIntervals(t *testing.T, events []traceEvent) []float64 {
+	t.Helper()
+	refreshes := map[int64][]float64{}
+	var all []float64 // of the process that draws most
 	for _, e := range events {
-		if e.Name == name {
-			at[e.Process] = append(at[e.Process], e.At)
+		if e.Name != "DrawFrame" {
+			continue
 		}
-	}
-	var all []float64
-	for _, times := range at {
-		if len(times) > len(all) {
-			all = times
+		var frame struct{ FrameSeqID float64 }
+		if err := json.Unmarshal(e.Args, &frame); err != nil || frame.FrameSeqID == 0 {
+			t.Fatalf("a frame has no number: %s, %v", e.Args, err)
+		}
+		if refreshes[e.Process] = append(refreshes[e.Process], frame.FrameSeqID); len(refreshes[e.Process]) > len(all) {
+			all = refreshes[e.Process]
 		}
 	}
 	var between []float64
-	for i := 1; i < len(all); i++ {
-		between = append(between, (all[i]-all[i-1])/1000)
+	if len(all) == 0 {
+		t.Fatal("the fling drew nothing")
+	}
+	end := all[0] + 60*flingPixels/scrollSpeed // after the gesture nothing moves, so no frame is due
+	all = append(all, end)
+	for i := 1; all[i-1] < end; i++ {
+		between = append(between, (min(all[i], end)-all[i-1])*1000/60)
 	}
 	slices.Sort(between)
 	return between
@@ -258,7 +284,7 @@ func quantile(sorted []float64, q float64) float64 {
 }
 
 func within(sorted []float64, most float64) float64 {
-	n, _ := slices.BinarySearch(sorted, most+0.5) // a tick of 60 Hz is 16.7 ms, give or take the clock
+	n, _ := slices.BinarySearch(sorted, most)
 	return float64(n) / float64(max(len(sorted), 1))
 }
 
