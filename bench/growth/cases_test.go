@@ -131,10 +131,21 @@ func arriving(t *testing.T, users int) float64 {
 func opening(t *testing.T, rooms int) float64 {
 	n := open(t, vfs.NewMem())
 	defer n.Stop()
-	bot := n.user("bot", "room", rooms)
+	// Each size reads as many rooms in all. Otherwise only the smaller ones would fit the processor's caches.
+	bots := make([]*engine.Identity, 1)
+	if *full {
+		bots = make([]*engine.Identity, 4900/rooms)
+	}
+	for i := range bots {
+		bots[i] = n.user(fmt.Sprint("bot", i), fmt.Sprint("room", i), rooms)
+	}
 	return cpu(t, func() {
-		each(10, func(int) { n.connect(bot, "") })
-	})
+		each(10, func(int) {
+			for _, bot := range bots {
+				n.connect(bot, "")
+			}
+		})
+	}) / float64(len(bots))
 }
 
 func renaming(t *testing.T, rooms int) float64 {
