@@ -259,6 +259,30 @@ func TestPurgerFinishesJobs(t *testing.T) {
 	})
 }
 
+// The purger's delay, which an earlier change began, ends during a request. The request must still count the message.
+func TestPurgerLeavesNewJobToRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer(t)
+		spam := s.AddPost(s.mallory, s.room, "spam")
+		stop := StartPurger(s.Engine, slog.Default())
+		time.Sleep(startDelay - time.Second)
+		_, err := bans.Ban(t.Context(), s.Engine, s.admin, core.Ban{User: s.mallory.User})
+		s.must(err)
+		ban, err := s.Store().BanOf(core.Ban{User: s.mallory.User})
+		s.must(err)
+		_, err = s.Update(t.Context(), func(u *core.Update) error { return purgeJob{User: s.mallory.User}.store(u, ban.CreatedAt) })
+		s.must(err)
+		time.Sleep(requestTime)
+		if s.deleted(spam) {
+			t.Error("the purger worked beside the request")
+		}
+		time.Sleep(startDelay)
+		if s.must(stop()); !s.deleted(spam) {
+			t.Error("the purger never ran the job")
+		}
+	})
+}
+
 func TestMemberCannotFillTheAuditLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const rate = 100

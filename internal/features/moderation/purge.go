@@ -217,9 +217,13 @@ func StartPurger(e *core.Engine, log *slog.Logger) (stop func() error) {
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for done, finished := map[purgeJob]bool{}, map[deletion]bool{}; sleep(ctx, startDelay); {
-			wait, err := runJobs(ctx, e, done)
-			if err != nil && ctx.Err() == nil {
+		for done, finished := map[purgeJob]bool{}, map[deletion]bool{}; ctx.Err() == nil; {
+			due, listErr := currentJobs(e)
+			if !sleep(ctx, startDelay) {
+				return
+			}
+			wait, err := runJobs(ctx, e, due, done)
+			if err = errors.Join(listErr, err); err != nil && ctx.Err() == nil {
 				log.Warn("could not delete the messages of a banned user; trying again", "err", err)
 				wait = retryTime
 			}
@@ -249,12 +253,25 @@ func StartPurger(e *core.Engine, log *slog.Logger) (stop func() error) {
 	}
 }
 
-// runJobs runs the jobs that are not done or have expired, and returns when the next one expires.
-func runJobs(ctx context.Context, e *core.Engine, done map[purgeJob]bool) (wait time.Duration, err error) {
+func currentJobs(e *core.Engine) (map[purgeJob]bool, error) {
+	records, err := purgeJobs.List(e.Store(), core.RecordOwner{})
+	jobs := make(map[purgeJob]bool, len(records))
+	for _, r := range records {
+		jobs[r.Value] = true
+	}
+	return jobs, err
+}
+
+// runJobs runs the due jobs that are not done or have expired, and returns when the next one expires.
+func runJobs(ctx context.Context, e *core.Engine, due, done map[purgeJob]bool) (wait time.Duration, err error) {
 	jobs, err := purgeJobs.List(e.Store(), core.RecordOwner{})
 	wait = jobLifetime
 	for _, r := range jobs {
 		job := r.Value
+		if !due[job] { // it began during the delay, so its request may still be counting messages
+			wait = 0
+			continue
+		}
 		left := time.Until(job.Ban.Std().Add(jobLifetime))
 		if left > 0 {
 			if wait = min(wait, left); done[job] {
