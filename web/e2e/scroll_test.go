@@ -29,7 +29,8 @@ var scrolled = flag.Int("scroll.messages", 0, "messages in the room of TestScrol
 var slowed = flag.Float64("scroll.throttle", throttle, "how many times slower the processor of TestScroll is")
 
 const (
-	scrollShort = 3000 // messages when nothing is measured
+	scrollHolds = 20  // when nothing is measured
+	holdRows    = 500 // the most that one hold loads: quick holds are a fling, with pages of 200
 	scrollRows  = 10_000
 	scrollSpeed = 8000 // pixels a second: a page of the screen in a tenth
 	flingPixels = 60_000
@@ -47,7 +48,7 @@ func TestScroll(t *testing.T) {
 	}
 	ada.goTo("")
 	n.kill()
-	messages := max(*scrolled, scrollShort)
+	messages := max(*scrolled, scrollHolds*holdRows)
 	begun := time.Now()
 	n.fill(t, room, messages)
 	t.Logf("%d messages in %s", messages, time.Since(begun).Round(time.Second))
@@ -62,13 +63,13 @@ func TestScroll(t *testing.T) {
 	ada.goTo(room)
 	ada.Until("stand at the newest", `[...document.querySelectorAll("[data-testid=body]")].at(-1)?.textContent.startsWith("row %d ") && `+atBottom, messages-1)
 	if *scrolled == 0 {
-		ada.holds(t, 20)
+		ada.holds(t, scrollHolds)
 		ada.jumps(api, room)
 		return
 	}
 	n.awaitIdle(t)
 	ada.frames(t)
-	ada.holds(t, min(200, (messages-scrollRows)/200)) // up to three pages of 50 each: the beginning is not reached
+	ada.holds(t, min(200, (messages-scrollRows)/holdRows))
 }
 
 // awaitIdle waits until the node has indexed its messages and compressed its scripts. A user's browser
@@ -116,7 +117,7 @@ func (w *window) holds(t *testing.T, pages int) {
 		}
 	}
 	w.Until("have seen no jump and no gap", `jump <= 1 && lost === 0 && most < 300`)
-	t.Logf("%d pages: a row in view moved by at most %.2f px, %.0f rows in the document", pages, w.number(`jump`), w.number(`most`))
+	t.Logf("%d pages: a row in view moved by at most %.2f px, %.0f rows in the document, now from row %.0f", pages, w.number(`jump`), w.number(`most`), w.number(`numbers()[0]`))
 }
 
 // jumps follows links to messages far from each other: each ends with its
