@@ -126,7 +126,12 @@ func TestUnreadDay(t *testing.T) {
 					want = max(want, 1) // a mark counts until the room's end was on screen
 				}
 				got := browsertest.Value[string](w.Window, linkOfRoom(room)+`.querySelector(".badge.named")?.textContent ?? ""`)
-				return fmt.Sprint(got, " for ", want), got == fmt.Sprint("@ ", want) || (want == 0 || room == d.rooms[2]) && (got == "") == (want == 0)
+				agrees := got == fmt.Sprint("@ ", want) || want == 0 && got == ""
+				if room == d.rooms[2] {
+					// Late content adds direct messages that are not in meant, such as replies. agreesWithAPI checks the number.
+					agrees = want == 0 || got != ""
+				}
+				return fmt.Sprint(got, " for ", want), agrees
 			})
 			w.agreesWithAPI(a, room)
 		}
