@@ -122,16 +122,11 @@ func TestUnreadDay(t *testing.T) {
 		for _, room := range d.rooms {
 			eventually(t, "the badge agrees with the server", func() (any, bool) {
 				want := len(slices.DeleteFunc(d.judge(), func(m dayMessage) bool { return m.room != room }))
-				if room == d.rooms[2] && d.marked {
+				if room == d.rooms[2] && (d.marked || d.hasUnreadExtras()) {
 					want = max(want, 1) // a mark counts until the room's end was on screen
 				}
 				got := browsertest.Value[string](w.Window, linkOfRoom(room)+`.querySelector(".badge.named")?.textContent ?? ""`)
-				agrees := got == fmt.Sprint("@ ", want) || want == 0 && got == ""
-				if room == d.rooms[2] {
-					// Late content adds direct messages that are not in meant, such as replies. agreesWithAPI checks the number.
-					agrees = want == 0 || got != ""
-				}
-				return fmt.Sprint(got, " for ", want), agrees
+				return fmt.Sprint(got, " for ", want), got == fmt.Sprint("@ ", want) || (want == 0 || room == d.rooms[2]) && (got == "") == (want == 0)
 			})
 			w.agreesWithAPI(a, room)
 		}
@@ -245,7 +240,7 @@ func (d *unreadDay) receive(room string) {
 
 // read returns the messages that the server has as read: mentions by Activity, and direct messages by
 // the marker, the mark and the ranges.
-func (d *unreadDay) read() map[string]bool {
+func (d *unreadDay) read(messages []dayMessage) map[string]bool {
 	read, direct := map[string]bool{}, d.rooms[2]
 	for query := ""; query != "&after="; {
 		var page struct {
@@ -280,7 +275,7 @@ func (d *unreadDay) read() map[string]bool {
 		d.marked = d.marked || r.Mark != ""
 		state.Marker = cmp.Or(r.Mark, state.Marker)
 	}
-	for _, m := range d.meant {
+	for _, m := range messages {
 		read[m.id] = read[m.id] || m.room == direct && m.id <= state.Marker
 		for _, item := range state.Items {
 			for _, r := range item.Ranges {
@@ -291,9 +286,30 @@ func (d *unreadDay) read() map[string]bool {
 	return read
 }
 
+// hasUnreadExtras reports whether the direct room has an unread message that lateContent added by itself.
+func (d *unreadDay) hasUnreadExtras() bool {
+	var extras []dayMessage
+	direct := d.rooms[2]
+	for _, m := range d.ada.history(direct) {
+		switch first, _, _ := strings.Cut(m.Body, "\n"); first {
+		case "the original", "a question", "a mistake":
+			extras = append(extras, dayMessage{id: m.ID, room: direct})
+		}
+	}
+	type replies struct {
+		Room   string
+		Unread int
+	}
+	var activity struct{ Rooms []replies }
+	d.ada.call("GET", "/activity", nil, &activity)
+	read := d.read(extras)
+	return slices.ContainsFunc(extras, func(m dayMessage) bool { return !read[m.id] }) ||
+		slices.ContainsFunc(activity.Rooms, func(r replies) bool { return r.Room == direct && r.Unread > 0 })
+}
+
 // judge checks the rule, and returns what is unread.
 func (d *unreadDay) judge() (unread []dayMessage) {
-	read, shown := d.read(), ""
+	read, shown := d.read(d.meant), ""
 	for _, w := range d.devices {
 		w.Settle()
 		shown += browsertest.Value[string](w.Window, `sessionStorage.shown ?? ""`)
