@@ -192,8 +192,10 @@ func TestI9MemberlistOfAnotherKey(t *testing.T) {
 	if first.NumMembers() != 1 || second.NumMembers() != 1 {
 		t.Error("they met")
 	}
-	log := mine.String()
 	for _, reason := range []error{ErrWrongKey, errBadPacket} {
+		// A refusal is counted before it is logged.
+		eventually(t, "a line about: "+reason.Error(), func() bool { return strings.Contains(mine.String(), reason.Error()) })
+		log := mine.String()
 		if n := strings.Count(log, reason.Error()); n != 1 {
 			t.Errorf("%q logged %d times in\n%s", reason, n, log)
 		}
