@@ -30,7 +30,8 @@ import (
 //   - A failure delays the later events of its origin, and nothing else. Consumer.Ordered trades that
 //     for an order between origins (consumer_order.go).
 //   - Imports and restores cause no calls (consumer_filter.go, consumer_position.go).
-//   - A checkpoint causes no checkpoint, so an idle cluster writes nothing.
+//   - If another node's checkpoint lowers the position, as after a partition, the owner stores its own
+//     again. No other checkpoint causes a checkpoint, so an idle cluster writes nothing.
 //
 // # Not guaranteed
 //

@@ -118,6 +118,64 @@ func (c *consumer) checkpoint() {
 	}
 }
 
+// noteCheckpoint is called by the committer for each event. It tells a consumer that a record of its
+// position was written, because the consumer reads that record only while the origin has new events.
+func (s *consumers) noteCheckpoint(ev *Event) {
+	p, ok := ev.Payload.(*RecordSet)
+	if !ok || p.Type != consumerRecords.Name {
+		return
+	}
+	name, origin, _ := strings.Cut(p.Key, "/")
+	o, err := ParseOrigin(origin)
+	if err != nil { // the registration
+		return
+	}
+	for _, c := range s.all() {
+		if c.Name == name {
+			c.markRewritten(o)
+		}
+	}
+}
+
+func (c *consumer) markRewritten(o Origin) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if p := c.origins[o]; p != nil {
+		if c.rewritten == nil {
+			c.rewritten = map[Origin]*originProgress{}
+		}
+		c.rewritten[o] = p
+	}
+}
+
+func (c *consumer) reloadRewritten() {
+	c.mu.Lock()
+	rewritten := c.rewritten
+	c.rewritten = nil
+	c.mu.Unlock()
+	for o, p := range rewritten {
+		if err := c.reload(o, p); err != nil {
+			c.warnNotStored(err)
+			c.markRewritten(o)
+		}
+	}
+}
+
+// reload reads the stored seq of an origin. The last writer wins, so a second owner that was behind may
+// have lowered it. A checkpoint then raises it again: otherwise the other nodes would report a backlog,
+// and the next owner would repeat those events, however much later.
+func (c *consumer) reload(o Origin, p *originProgress) error {
+	stored, err := c.stored(c.engine.store, o)
+	if err != nil {
+		return err
+	}
+	if stored != 0 && stored < p.saved { // zero: see RemoveConsumer
+		c.scheduleCheckpoint()
+	}
+	p.saved = stored
+	return nil
+}
+
 func (c *consumer) warnNotStored(err error) {
 	if _, ok := c.warnings.Allow("store"); ok {
 		c.engine.log.Warn("could not store the position of a consumer", "consumer", c.Name, "err", err)

@@ -40,8 +40,9 @@ type consumer struct {
 	owner             atomic.Bool
 	handled, failures atomic.Uint64
 
-	mu      sync.Mutex // guards changes of origins and of their seq, for lag
-	origins map[Origin]*originProgress
+	mu        sync.Mutex // guards changes of origins and of their seq, for lag; and rewritten
+	origins   map[Origin]*originProgress
+	rewritten map[Origin]*originProgress // those of origins whose stored seq may have changed
 
 	// Owned by the goroutine.
 	registered bool
@@ -157,6 +158,9 @@ func (c *consumer) elect() {
 	case now.Sub(c.elected) >= consumerHandover && !c.owner.Swap(true):
 		e.log.Info("this node runs a consumer now", "consumer", c.Name)
 	}
+	if c.owner.Load() {
+		c.reloadRewritten()
+	}
 }
 
 func (c *consumer) handOver() {
@@ -222,7 +226,7 @@ func (c *consumer) progress(o Origin) *originProgress {
 // refresh moves an origin to its stored position, which another owner may have advanced, and past a
 // restored room.
 func (c *consumer) refresh(o Origin, p *originProgress, head uint64) (err error) {
-	if p.saved, err = c.stored(c.engine.store, o); err != nil {
+	if err = c.reload(o, p); err != nil {
 		return err
 	}
 	if p.saved == 0 { // either the origin is new, or RemoveConsumer has taken the position away

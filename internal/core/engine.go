@@ -290,6 +290,7 @@ func (e *Engine) publish(events []committed, pos Position) {
 		e.noteFiles(ev)
 		e.streams.noteEnd(ev)
 		e.watchers.note(ev.Event)
+		e.consumers.noteCheckpoint(ev.Event)
 	}
 	e.hub.publish(events, pos)
 	for _, ev := range events {
