@@ -49,7 +49,8 @@ func TestPushConsumerSpeed(t *testing.T) {
 		t.Skip("make check-push runs this")
 	}
 	var rates [2][]float64
-	for run := range 2 * *pushRounds {
+	rounds := 3 * *pushRounds // these runs are short, and differ by more than the limit
+	for run := range 2 * rounds {
 		n, subscribed := startWebhookNode(t), (run+run/2)%2
 		if subscribed == 1 {
 			pushKey(t, rest(t, n.url(), "ada", "hall"))
