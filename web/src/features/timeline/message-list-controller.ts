@@ -10,6 +10,7 @@ import { firstFrame } from "../../ui/first-frame.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { afterPaint } from "../../ui/next-frame.ts";
 import { groupEvents, type GroupEntry } from "./event-groups.ts";
+import { FlingSpace } from "./fling-space.ts";
 import { Fling } from "./fling.ts";
 import { MessageListReader } from "./message-list-reader.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
@@ -48,6 +49,7 @@ export class MessageListController {
   });
   private readonly windowed = new RenderWindow();
   private readonly fling = new Fling();
+  private readonly flingSpace = new FlingSpace(() => this.scrolled());
   private rows: readonly Entry[] = [];
   private scroller: Scroller | null = null;
   private view: HTMLElement | null = null;
@@ -151,7 +153,10 @@ export class MessageListController {
       if (isWatched()) this.markUnread();
       this.look();
     };
-    const taken = (): void => void (this.arriving = this.opening = false);
+    const taken = (e: Event): void => {
+      this.arriving = this.opening = false;
+      this.flingSpace.input = e.type;
+    };
     view.addEventListener("scroll", scrolled, { passive: true });
     for (const kind of hands) view.addEventListener(kind, taken, { passive: true });
     const unwatch = onWatched(looked);
@@ -168,6 +173,8 @@ export class MessageListController {
       for (const kind of hands) view.removeEventListener(kind, taken);
       unwatch();
       this.chat.scrollPositions.leave(this.id, this.place);
+      this.flingSpace.stop();
+      this.scroller?.setSpace(0);
       this.timeline.watched = false;
       this.reader.pause();
       this.view = this.scroller = null;
@@ -229,6 +236,7 @@ export class MessageListController {
     if (scroller.height < this.viewHeight * 0.8) this.release();
     this.viewHeight = scroller.height;
     const settled = scroller.settle();
+    if (!this.timeline.hasOlder) scroller.setSpace(0);
     const needs = this.cover();
     if (!this.arriving && (settled || !needs)) scroller.note();
     // Spaces follow the guessed height, and rows the place.
@@ -295,7 +303,9 @@ export class MessageListController {
       scroller.note();
       this.opening &&= scroller.stuck;
     }
-    if (this.cover()) this.moves.value++;
+    const isNeeded = this.fling.direction(performance.now()) === "older" && scroller.distances.start < flingAhead && this.timeline.hasOlder && this.chat.store.connection.peek() === "online";
+    // New space takes effect when this frame ends, so rows wait for the scroll event that it causes.
+    if (!this.flingSpace.scrolled(scroller, isNeeded) && this.cover()) this.moves.value++;
     this.look();
   }
 

@@ -1,4 +1,4 @@
-// Every change of the message list's scroll position goes through settle.
+// Every change of the message list's scroll position goes through settle or setSpace.
 //
 // The anchor is a row's message, not the row: the day above it may come or go with the row before.
 
@@ -15,6 +15,8 @@ export class Scroller {
   stuck = true;
   /** The key of a row that stays in view until the person scrolls, even if the list has to leave its end for that. */
   kept = "";
+  /** The empty pixels above the list. `range` and `distances` do not count them. */
+  space = 0;
   private anchor: Anchor | null = null;
   private isShort = false; // whether the list ended before the view could be where it belongs
   private left = { top: 0, whole: 0, height: 0 }; // the view as we left it: where it was, the list's height and its own
@@ -32,7 +34,7 @@ export class Scroller {
 
   /** Where the view is, in pixels of the list; the list begins below what stands above it. */
   range(listTop: number): { top: number; bottom: number } {
-    const top = this.view.scrollTop - listTop;
+    const top = this.view.scrollTop - listTop - this.space;
     return { top, bottom: top + this.view.clientHeight };
   }
 
@@ -42,7 +44,20 @@ export class Scroller {
 
   get distances(): { start: number; end: number } {
     const { scrollTop, scrollHeight, clientHeight } = this.view;
-    return { start: scrollTop, end: scrollHeight - scrollTop - clientHeight };
+    return { start: scrollTop - this.space, end: scrollHeight - scrollTop - clientHeight };
+  }
+
+  /** Changes the space without moving what is in view. A view inside a space that is removed goes to the start of the list. */
+  setSpace(pixels: number): void {
+    const added = pixels - this.space;
+    if (!added) return;
+    const top = this.view.scrollTop + added;
+    this.space = pixels;
+    this.rows.style.marginTop = `${pixels}px`;
+    this.view.scrollTop = top;
+    this.left.top += added;
+    this.left.whole += added;
+    if (top < 0) this.note();
   }
 
   /**
