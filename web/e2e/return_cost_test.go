@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -28,8 +29,13 @@ func TestCostOfReturn(t *testing.T) {
 	for _, count := range []int{20, 1000} {
 		ada := n.register(t, fmt.Sprint("user", count), "A User")
 		rooms := roomsOf(ada, fmt.Sprint("busy-", count), 19, bob) // and the default room
-		for _, room := range roomsOf(ada, fmt.Sprint("team-", count), count-20) {
+		quiet := roomsOf(ada, fmt.Sprint("team-", count), count-20)
+		for _, room := range quiet {
 			sayAndRead(ada, ada, room, "hello")
+		}
+		// Otherwise the owner's first visit subscribes, and the first absence includes an event for each room.
+		for owned := range slices.Chunk(slices.Concat(rooms, quiet), 100) {
+			ada.call("PUT", "/me/alerts", map[string]any{"rooms": owned}, nil)
 		}
 		for range 10 {
 			sayRich(bob, rooms[0])
