@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// These tests compare the CPU time of the page's main thread: go test ./web/e2e -run CostOf -v -costs 5
+// These tests compare the CPU time of the page's main thread: go test ./web/e2e -run CostOf -v -costs 15
 var costs = flag.Int("costs", 0, "how often to measure each cost of drawing")
 
 // measuring returns a node's administrator.

@@ -51,7 +51,9 @@ function Segment({ language, coloured, plain, last }: { language: string; colour
   return useMemo(() => {
     const lines: Line<ComponentChildren>[] = colour?.(language, coloured) ?? split(coloured);
     if (plain) lines.at(-1)!.tokens.push(plain);
-    return <span class={last || plain || lines.length < shownLines ? "segment" : "segment full"}>{lines.map(line)}{!last && "\n"}</span>;
+    const full = !last && !plain && lines.length >= shownLines;
+    const style = full ? { "--columns": Math.max(...coloured.split("\n").map((l) => l.length)) } : undefined;
+    return <span class={full ? "segment full" : "segment"} style={style}>{lines.map(line)}{!last && "\n"}</span>;
   }, [colour, language, coloured, plain, last]);
 }
 
