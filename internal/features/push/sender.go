@@ -25,6 +25,9 @@ const (
 	// requestCost is what a job with a request costs, in jobs that turn out to have nothing to send.
 	requestCost = 4
 	bulkSize    = 100 // candidates from which a message counts as one to many
+	// bulkSpacing separates the times at which the users of a message to many are due. Each job's timer
+	// starts a goroutine, and thousands at once would delay posts. It is far shorter than the pace.
+	bulkSpacing = 100 * time.Microsecond
 
 	startRetry = 5 * time.Second
 )
@@ -136,6 +139,7 @@ func (s *Sender) handle(_ context.Context, ev *core.Event) error {
 		m.due = time.Now()
 		audience.Users = slices.DeleteFunc(audience.Users, func(user core.ID) bool { return audience.Rank(user) != notify.Named })
 	}
+	due, spacing := m.due, time.Duration(0)
 	for i, user := range audience.Users {
 		if i%bulkSize == bulkSize-1 {
 			time.Sleep(time.Millisecond) // leave the processor to posts
@@ -146,6 +150,10 @@ func (s *Sender) handle(_ context.Context, ev *core.Event) error {
 		}
 		m.rank = audience.Rank(user)
 		m.bulk = len(audience.Users) >= bulkSize && m.rank != notify.Named
+		if m.due = due; m.bulk && len(devices) > 0 {
+			m.due = due.Add(spacing)
+			spacing += bulkSpacing
+		}
 		for _, d := range devices {
 			s.queue.add(deviceID{user, d.Key}, m)
 		}

@@ -273,3 +273,25 @@ func TestOthersDoNotWait(t *testing.T) {
 		}
 	})
 }
+
+// The jobs of @room become due one by one, and are still sent at the full pace.
+func TestCrowdIsNotDueAtOnce(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		crowd := s.crowd(2 * bulkSize)
+		s.post(s.hall, "@room")
+		wait(delay)
+		s.sender.queue.mu.Lock()
+		due := 0
+		for _, service := range s.sender.queue.services {
+			due += len(service.lines[1]) + service.running[1]
+		}
+		s.sender.queue.mu.Unlock()
+		if due > 1 {
+			t.Errorf("%d jobs became due together", due)
+		}
+		wait(time.Duration(len(crowd)) * time.Second / bulkRate)
+		if slices.ContainsFunc(crowd, func(d *browser) bool { return len(d.Received()) != 1 }) {
+			t.Error("not everybody has one notification")
+		}
+	})
+}
