@@ -5,6 +5,8 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
+	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -23,6 +25,9 @@ var (
 // postLatencies posts 1,000 messages a second in other rooms until done says so, and returns how long
 // each acknowledgement took from when its post was due, in order.
 func postLatencies(t *testing.T, writers []*client.Client, done func() bool) (all []time.Duration) {
+	// A collection in this process would count as the node's latency, and the push service here causes more of them.
+	runtime.GC()
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	var mu sync.Mutex
 	var posts sync.WaitGroup
 	begun := time.Now()
