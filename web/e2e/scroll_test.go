@@ -100,6 +100,15 @@ func (w *window) holds(t *testing.T, pages int) {
 		if (all.some((n, i) => i > 0 && n !== all[i - 1] + 1)) lost++;
 		requestAnimationFrame(look);
 	})()`)
+	// After a wheel, these moves would continue its fling into the empty space, where no row is in view.
+	w.Eval(`log.dispatchEvent(new Event("pointerdown"))`)
+	w.Until("have no space above the rows", `!parseFloat(log.querySelector(".log-rows").style.marginTop)`)
+	check := func() {
+		t.Helper()
+		if jump, lost, most := w.number(`jump`), w.number(`lost`), w.number(`most`); jump > 1 || lost > 0 || most >= 300 {
+			t.Fatalf("a row in view moved by %.2f px, %.0f frames had a gap, and the document had up to %.0f rows", jump, lost, most)
+		}
+	}
 	for i := range pages {
 		w.Eval(`new Promise((done) => {
 			held = null;
@@ -113,10 +122,10 @@ func (w *window) holds(t *testing.T, pages int) {
 		})`)
 		w.Until("have an older page", `log.scrollTop > 1200 && log.ariaBusy === "false"`)
 		if i%10 == 9 {
-			w.Until("see no jump and no gap", `jump <= 1 && lost === 0 && most < 300`)
+			check()
 		}
 	}
-	w.Until("have seen no jump and no gap", `jump <= 1 && lost === 0 && most < 300`)
+	check()
 	t.Logf("%d pages: a row in view moved by at most %.2f px, %.0f rows in the document, now from row %.0f", pages, w.number(`jump`), w.number(`most`), w.number(`numbers()[0]`))
 }
 
