@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"path"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -64,6 +66,12 @@ func TestNewClusterDropsMarkers(t *testing.T) {
 			await(t, "readiness", n.ready)
 		}
 		a, away := nodes[1], nodes[2]
+		// A node is ready after its first link. Until it has heard from a member, that member counts as down.
+		await(t, "contact with all members", func() bool {
+			var members struct{ Items []cluster.Member }
+			mustSucceed(t, json.Unmarshal([]byte(a.mustKlatch("cluster", "members", "--json")), &members))
+			return len(slices.DeleteFunc(members.Items, func(m cluster.Member) bool { return !m.Reachable() })) == len(nodes)
+		})
 		ada := a.ada()
 		ada.readPosts()
 		for _, n := range nodes {
