@@ -218,19 +218,19 @@ func (n *groupNode) klatch(args ...string) (stdout, stderr string, err error) {
 	return out.String(), errs.String(), err
 }
 
+// members returns the cluster's members, as this node sees them.
+func (n *groupNode) members() []cluster.Member {
+	n.t.Helper()
+	var answer struct{ Items []cluster.Member }
+	mustSucceed(n.t, json.Unmarshal([]byte(n.mustKlatch("cluster", "members", "--json")), &answer))
+	return answer.Items
+}
+
 // states are those of all members by their public address, as klatch cluster members tells.
 func (n *groupNode) states() map[string]cluster.State {
 	n.t.Helper()
-	out, errs, err := n.klatch("cluster", "members", "--json")
-	if err != nil {
-		n.t.Fatalf("members: %v\n%s", err, errs)
-	}
-	var answer struct{ Items []cluster.Member }
-	if err := json.Unmarshal([]byte(out), &answer); err != nil {
-		n.t.Fatal(err)
-	}
 	states := map[string]cluster.State{}
-	for _, m := range answer.Items {
+	for _, m := range n.members() {
 		states[m.Public] = m.State
 	}
 	return states

@@ -1,7 +1,6 @@
 package e2e_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"path"
@@ -68,9 +67,7 @@ func TestNewClusterDropsMarkers(t *testing.T) {
 		a, away := nodes[1], nodes[2]
 		// A node is ready after its first link. Until it has heard from a member, that member counts as down.
 		await(t, "contact with all members", func() bool {
-			var members struct{ Items []cluster.Member }
-			mustSucceed(t, json.Unmarshal([]byte(a.mustKlatch("cluster", "members", "--json")), &members))
-			return len(slices.DeleteFunc(members.Items, func(m cluster.Member) bool { return !m.Reachable() })) == len(nodes)
+			return len(slices.DeleteFunc(a.members(), func(m cluster.Member) bool { return !m.Reachable() })) == len(nodes)
 		})
 		ada := a.ada()
 		ada.readPosts()
