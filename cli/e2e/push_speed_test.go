@@ -26,7 +26,6 @@ var (
 // each acknowledgement took from when its post was due, in order.
 func postLatencies(t *testing.T, writers []*client.Client, done func() bool) (all []time.Duration) {
 	// A collection in this process would count as the node's latency, and the push service here causes more of them.
-	runtime.GC()
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	var mu sync.Mutex
 	var posts sync.WaitGroup
@@ -108,12 +107,14 @@ func TestPushSpeed(t *testing.T) {
 	}
 	var quiet, busy, took []time.Duration
 	for round := range *pushRounds {
+		runtime.GC() // postLatencies allows none
 		begun := time.Now()
 		postOn(t, n, "@room")
 		all := postLatencies(t, writers, func() bool {
 			return sent.Load() >= int64((round+1)**pushSubscribers) || time.Since(begun) > crashTimeout
 		})
 		busy, took = append(busy, all[len(all)*99/100]), append(took, time.Since(begun))
+		runtime.GC()
 		begun = time.Now()
 		all = postLatencies(t, writers, func() bool { return time.Since(begun) >= took[round] })
 		quiet = append(quiet, all[len(all)*99/100])
