@@ -56,9 +56,14 @@ func isRestoredLog(s FullStore, o Origin) (bool, error) {
 
 // isRepeatedPost reports whether an event is a post that is hidden, because another node had
 // accepted the same one (I7).
-func isRepeatedPost(s FullStore, ev *Event) (bool, error) {
+func (c *consumer) isRepeatedPost(ev *Event) (bool, error) {
 	p, ok := ev.Payload.(*Posted)
 	if !ok || p.Nonce == "" {
+		return false, nil
+	}
+	// The engine counts the posts that it hides. That leaves out earlier runs, and snapshots from peers.
+	e, s := c.engine, c.engine.store
+	if e.cfg.Peers == nil && ev.Origin == c.writer && ev.Seq > c.written && e.hidden.Load() == 0 {
 		return false, nil
 	}
 	// In a backlog, each nonce would be a random read from the disk. The message was just read, and is

@@ -106,6 +106,7 @@ func (c *consumer) run() {
 	if c.Ordered {
 		pass = c.passInOrder
 	}
+	var woken time.Time
 	for {
 		for c.proceed() && !c.Paused && pass() {
 		}
@@ -117,6 +118,8 @@ func (c *consumer) run() {
 		case <-c.ctx.Done():
 			return
 		case <-grown:
+			time.Sleep(time.Until(woken.Add(min(c.Interval, consumerTick))))
+			woken = time.Now()
 		case <-tick.C:
 			c.elect()
 		}
@@ -312,7 +315,7 @@ func (c *consumer) deliver(ev *Event) error {
 	if err := c.awaitReferences(ev); err != nil {
 		return err
 	}
-	if repeated, err := isRepeatedPost(c.engine.store, ev); repeated || err != nil {
+	if repeated, err := c.isRepeatedPost(ev); repeated || err != nil {
 		return err
 	}
 	if err := c.call(ev); err != nil {

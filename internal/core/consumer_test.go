@@ -323,6 +323,52 @@ func TestConsumerSkipsRepeatedPosts(t *testing.T) {
 	})
 }
 
+// The node's own post is hidden while the consumer is behind, in this run or in the one before.
+func TestConsumerSkipsOwnRepeatedPost(t *testing.T) {
+	t.Parallel()
+	for _, restart := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			r, disk := newRepeats(t, 1), vfs.NewMem()
+			later := at(r.nodes[0].Now().Add(time.Hour))
+			n := openNodeOn(t, disk, later)
+			n.give(eventsOf(t, r.home))
+			r.nodes = append(r.nodes, n)
+			s := n.consume(t, engine.KindPosted)
+			s.failWith(alwaysFail)
+			r.post(t, 1)
+			r.post(t, 0)
+			n.give(eventsOf(t, r.nodes[0]))
+			if restart {
+				n.Stop()
+				s = openNodeOn(t, disk, later).consume(t, engine.KindPosted)
+			}
+			s.failWith(nil)
+			s.expect(time.Minute, "once")
+		})
+	}
+}
+
+func TestConsumerInterval(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const interval = 30 * time.Millisecond
+		n, s := openNode(t), &recorder{t: t}
+		ann := n.AddUser("ann")
+		room := n.AddRoom("hall", ann)
+		_, err := n.Consume(engine.Consumer{Name: "test", Kinds: []engine.Kind{engine.KindPosted}, Interval: interval, Handle: s.handle})
+		noError(t, err)
+		s.expect(time.Second + interval)
+		n.AddPost(ann, room, "first")
+		s.expect(0, "first")
+		var want []string
+		for i := range 600 { // more than two batches
+			want = append(want, n.AddPost(ann, room, fmt.Sprint(i)).Body)
+		}
+		s.expect(interval - time.Millisecond)
+		s.expect(time.Millisecond, want...)
+	})
+}
+
 func TestConsumerOwnership(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
