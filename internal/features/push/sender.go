@@ -28,6 +28,8 @@ const (
 	// bulkSpacing separates the times at which the users of a message to many are due. Each job's timer
 	// starts a goroutine, and thousands at once would delay posts. It is far shorter than the pace.
 	bulkSpacing = 100 * time.Microsecond
+	// readInterval lets the consumer read the posts of many commits at once. Nobody notices it in a call's ring.
+	readInterval = 25 * time.Millisecond
 
 	startRetry = 5 * time.Second
 )
@@ -107,7 +109,7 @@ func (s *Sender) consume(ctx context.Context) {
 		key, err := oldestKey(s.engine.Store())
 		if key != "" {
 			var stop func()
-			stop, err = s.engine.Consume(core.Consumer{Name: consumerName, Kinds: notify.Kinds, Handle: s.handle, Unfinished: s.queue.unfinished})
+			stop, err = s.engine.Consume(core.Consumer{Name: consumerName, Kinds: notify.Kinds, Interval: readInterval, Handle: s.handle, Unfinished: s.queue.unfinished})
 			if err == nil {
 				<-ctx.Done()
 				stop()
