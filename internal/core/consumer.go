@@ -64,9 +64,9 @@ type Consumer struct {
 	// Paused keeps this node from calling Handle. The consumer still has an owner, so a restored node
 	// that joins the cluster leaves its backlog alone.
 	Paused bool
-	// Interval, if set, is the least time between two reads of new events, up to 200 ms. On a busy node
-	// that costs less than a read after every commit. The first event after a pause does not wait, and
-	// neither does a backlog.
+	// Interval, if set, is how long a new event may wait to be read together with later ones, up to
+	// 200 ms. On a busy node that costs less than a read after every commit. The first event after a
+	// pause does not wait, and neither does a backlog.
 	Interval time.Duration
 	// Handle is called for one event at a time, which is durable and has its Payload. After an error
 	// or a panic it is called again with that event, with a backoff of up to a minute, until it
