@@ -55,6 +55,24 @@ func (s *Store) EachName(fn func(id core.ID, username, displayName string)) erro
 	})
 }
 
+// scannedUser and scannedRoom are the fields of userRecord and roomRecord that a scan needs.
+// Decoding takes most of its time, so it skips the others.
+type scannedUser struct {
+	Created  core.ID         `cbor:"1,keyasint"`
+	Admin    register[bool]  `cbor:"6,keyasint"`
+	Bot      register[bool]  `cbor:"7,keyasint"`
+	Disabled *register[bool] `cbor:"8,keyasint"`
+	Deleted  core.ID         `cbor:"9,keyasint"`
+}
+
+type scannedRoom struct {
+	Created core.ID           `cbor:"1,keyasint"`
+	Name    register[string]  `cbor:"3,keyasint"`
+	Direct  register[bool]    `cbor:"6,keyasint"`
+	Deleted core.ID           `cbor:"7,keyasint"`
+	Title   *register[string] `cbor:"9,keyasint"`
+}
+
 // ScanAccounts implements engine.Scanner.
 func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
 	records, err := newProber(s.view()) // most accounts lack the records of guests and suspensions
@@ -62,8 +80,10 @@ func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
 		return err
 	}
 	err = s.listAfter([]byte{kindUser}, idKey(kindUser, after), func(k key, v []byte) (bool, error) {
-		r := new(userRecord)
-		if err := decodeRecord(v, r); err != nil || !r.exists() {
+		var part scannedUser
+		err := decodeRecord(v, &part)
+		r := userRecord{Created: part.Created, Admin: part.Admin, Bot: part.Bot, Disabled: part.Disabled, Deleted: part.Deleted}
+		if err != nil || !r.exists() {
 			return true, err
 		}
 		role, st, err := r.standing(records, k.ids[0])
@@ -76,11 +96,12 @@ func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
 // ScanRooms implements engine.Scanner.
 func (s *Store) ScanRooms(after core.ID, fn func(core.Room) bool) error {
 	return s.listAfter([]byte{kindRoom}, idKey(kindRoom, after), func(k key, v []byte) (bool, error) {
-		r := new(roomRecord)
-		if err := decodeRecord(v, r); err != nil || !r.exists() {
+		var part scannedRoom
+		err := decodeRecord(v, &part)
+		if r := (roomRecord{Created: part.Created, Deleted: part.Deleted}); err != nil || !r.exists() {
 			return true, err
 		}
-		return fn(core.Room{ID: k.ids[0], Name: r.Name.Value, Title: r.Title.get(), Direct: r.Direct.Value}), nil
+		return fn(core.Room{ID: k.ids[0], Name: part.Name.Value, Title: part.Title.get(), Direct: part.Direct.Value}), nil
 	})
 }
 

@@ -100,6 +100,7 @@ func (c *check) registry() {
 			c.same("room made", at, c.o.room(id).made1st.Time(), nil)
 		}
 	}
+	c.scans()
 	bans, err := c.s.Bans()
 	c.same("bans", bans, c.o.bans(), err)
 	for _, b := range bans {
@@ -113,6 +114,38 @@ func (c *check) registry() {
 		got, err = c.s.Invitations(1)
 		c.same("invitations, the newest", got, all[:1], err)
 	}
+}
+
+// scans compares the scans, which decode a part of each record, with the whole records.
+func (c *check) scans() {
+	var accounts, wantAccounts []engine.Account
+	for _, id := range c.o.userIDs() {
+		if a, err := c.s.Account(id); err == nil {
+			u := engine.User{ID: id, Role: a.Role, Bot: a.Bot}
+			wantAccounts = append(wantAccounts, engine.Account{User: u, Disabled: a.Disabled, Deleted: a.Deleted, Suspended: a.Suspended})
+		}
+	}
+	err := c.s.ScanAccounts(engine.ID{}, func(a engine.Account) bool {
+		accounts = append(accounts, a)
+		return true
+	})
+	c.same("scanned accounts", accounts, wantAccounts, err)
+
+	var rooms, wantRooms []engine.Room
+	for _, id := range c.o.roomIDs() {
+		r, err := readRoomRecord(c.s, id)
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		if r.exists() {
+			wantRooms = append(wantRooms, engine.Room{ID: id, Name: r.Name.Value, Title: r.Title.get(), Direct: r.Direct.Value})
+		}
+	}
+	err = c.s.ScanRooms(engine.ID{}, func(r engine.Room) bool {
+		rooms = append(rooms, r)
+		return true
+	})
+	c.same("scanned rooms", rooms, wantRooms, err)
 }
 
 // listed reads a list by pages of two.
