@@ -73,7 +73,7 @@ func TestConsumerOfStoppedServer(t *testing.T) {
 	replacesConsumer(t, stream, n.peers.wakeFollower.send)
 	server := (<-stream.ListConsumers(t.Context()).Info()).Cluster.Leader
 	replacesConsumer(t, stream, func() {
-		s.brokers.Shutdown(int(server[len("nats")] - '0'))
+		s.shutdown(int(server[len("nats")] - '0'))
 		n.peers.wakeFollower.send()
 	})
 }

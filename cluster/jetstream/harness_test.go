@@ -78,6 +78,19 @@ func (s *site) stream() natsjs.Stream {
 
 func (s *site) streamState() natsjs.StreamState { return s.stream().CachedInfo().State }
 
+// replicated waits until all three servers have stored the same messages. Call it before stopping one: a write
+// is acknowledged when two have it, and NATS counts the vote of a server with an empty log only if all of them vote.
+func (s *site) replicated() {
+	s.t.Helper()
+	eventually(s.t, "every server has all messages", func() bool {
+		var has [3]struct{ Messages, Bytes uint64 }
+		for i := range has {
+			must(s.t, s.brokers.Monitor(s.t.Context(), i, "/jsz", &has[i]))
+		}
+		return has[0] == has[1] && has[1] == has[2]
+	})
+}
+
 // node is an engine in this process, on a store in memory.
 type node struct {
 	*engine.Engine

@@ -78,6 +78,7 @@ func TestNoQuorum(t *testing.T) {
 	who, watcher := a.signIn(c), a.connect(c, "")
 	a.post(c, 2)
 	converge(t, a, b)
+	s.replicated()
 	before := watcher.lastCursor()
 
 	// Paused servers keep their connections, so the node commits one more write before it notices.

@@ -54,13 +54,7 @@ func (s *site) flip(server int, seq uint64, at field) {
 // shutdown stops a server when it has stored all messages.
 func (s *site) shutdown(server int) {
 	s.t.Helper()
-	eventually(s.t, "the server has all messages", func() bool {
-		var has [3]struct{ Messages, Bytes uint64 }
-		for i := range has {
-			must(s.t, s.brokers.Monitor(s.t.Context(), i, "/jsz", &has[i]))
-		}
-		return has[0] == has[1] && has[1] == has[2]
-	})
+	s.replicated()
 	s.brokers.Shutdown(server)
 }
 
