@@ -30,6 +30,7 @@ export class SortedMembers {
   private online: number | undefined;
   private since: Notice[] | undefined; // the events during the latest request, until it has succeeded
   private timer: ReturnType<typeof setTimeout> | undefined;
+  private guessed = false; // the timer was set before the first count, as if all members were online
 
   constructor(
     private readonly core: ClientCore,
@@ -80,14 +81,18 @@ export class SortedMembers {
     if (n.type !== "presence" || n.room !== this.room) return;
     const present = items.filter((m) => m.status !== "offline").length;
     const expected = present < items.length && !this.search ? present : this.online;
-    if (++this.counts > echoes || (!this.since && n.online !== expected)) this.outdate();
+    const guessed = this.guessed;
+    if (guessed) this.stopTimer();
+    if (++this.counts > echoes || guessed || (!this.since && n.online !== expected)) this.outdate();
     this.online = n.online;
   }
 
   private outdate(): void {
     const { people, rooms } = this.core.store;
     const members = rooms.peek(this.room)?.members ?? 0;
-    const pause = Math.max(leastPause, (people.online.peek(this.room) ?? members) * pausePerReader);
+    const online = people.online.peek(this.room);
+    if (this.timer === undefined) this.guessed = online === undefined;
+    const pause = Math.max(leastPause, (online ?? members) * pausePerReader);
     this.loadIn(Math.max(members * sortingLag, (pause * (1 + Math.random())) / 2));
   }
 
@@ -95,9 +100,15 @@ export class SortedMembers {
     if (this.followers > 0) this.timer ??= setTimeout(() => void this.load(""), delay);
   }
 
-  private cancel(): void {
+  private stopTimer(): void {
     clearTimeout(this.timer);
-    this.timer = this.since = undefined;
+    this.timer = undefined;
+    this.guessed = false;
+  }
+
+  private cancel(): void {
+    this.stopTimer();
+    this.since = undefined;
   }
 
   /** Loads the rows that are wanted after a cursor; with "", all again. */
