@@ -16,7 +16,7 @@ GO = $(SETTINGS) go
 # The released commits, oldest first.
 RELEASED := cbf9f0a 91a9be7 7221f90 b0c9ff5f 8188ec70 70a64fc3
 
-.PHONY: run run-desk run-nats build test docs api setup release
+.PHONY: run run-desk run-nats build test docs setup release
 run: build
 	@exec bin/klatch serve
 
@@ -45,10 +45,6 @@ test: build
 docs:
 	@$(GO) test ./engine/api ./engine/realtime -run 'DocsAreGenerated|I9Permissions' -docs.update
 	$(GO) test ./internal/tools/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
-
-# Writes the list of the public Go API, and the facade in package engine. A test fails when either is stale.
-api:
-	@$(GO) run ./internal/tools/apilist update
 
 # Installs the missing tools of the checks.
 setup:

@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // SystemMessage is a message from the program itself.
@@ -49,8 +52,8 @@ func (c *Chat) AddMember(ctx context.Context, room string, user Identity) error 
 		}
 		in, err := e.FindRoom(room)
 		if key, ok := strings.CutPrefix(room, "key:"); ok && key != "" && errors.Is(err, engine.ErrNotFound) {
-			var made engine.AdminRoom
-			made, _, err = e.AdminCreateRoom(audited(ctx, "add_room", engine.ID{}), engine.TheOperator, engine.ID{}, engine.NewRoom{Key: key, Private: true})
+			var made roomadmin.AdminRoom
+			made, _, err = roomadmin.AdminCreateRoom(audited(ctx, "add_room", engine.ID{}), e, engine.TheOperator, engine.ID{}, rooms.NewRoom{Key: key, Private: true})
 			in = made.ID
 		}
 		if err != nil {
@@ -59,7 +62,7 @@ func (c *Chat) AddMember(ctx context.Context, room string, user Identity) error 
 		if role, err := e.Store().Role(in, who.User); err != nil || role != engine.RoleNone {
 			return err
 		}
-		_, err = e.AdminSetMember(audited(ctx, "set_member", who.User), engine.TheOperator, in, who.User, engine.RoleMember)
+		_, err = roomadmin.AdminSetMember(audited(ctx, "set_member", who.User), e, engine.TheOperator, in, who.User, engine.RoleMember)
 		return err
 	})
 }
@@ -73,7 +76,7 @@ func (c *Chat) RemoveMember(ctx context.Context, room, userID string) error {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		_, err := e.AdminSetMember(audited(ctx, "remove_member", user), engine.TheOperator, in, user, engine.RoleNone)
+		_, err := roomadmin.AdminSetMember(audited(ctx, "remove_member", user), e, engine.TheOperator, in, user, engine.RoleNone)
 		return err
 	})
 }
@@ -85,7 +88,7 @@ func (c *Chat) EndSessions(ctx context.Context, userID string) error {
 	return c.manage(ctx, "end sessions", func(e *engine.Engine) error {
 		user, err := e.UserID("sub:" + userID)
 		if err == nil {
-			_, err = e.RevokeSessionsOf(audited(ctx, "revoke_sessions", user), engine.TheOperator, user)
+			_, err = accounts.RevokeSessionsOf(audited(ctx, "revoke_sessions", user), e, engine.TheOperator, user)
 		}
 		if errors.Is(err, engine.ErrNotFound) {
 			return nil

@@ -1,5 +1,5 @@
 # The checks of every change. .ci/run runs them.
-CI_CHECKS := test check web check-workflows check-api test-permissions test-browser test-e2e test-race
+CI_CHECKS := test check web check-workflows test-permissions test-browser test-e2e test-race
 
 .PHONY: ci tools have-releases test-all $(CI_CHECKS)
 ci:
@@ -48,24 +48,6 @@ have-releases:
 		exit 1
 	done
 
-# $(call check_api,COMMITS) prints the exported Go names of those commits that the list no longer has as they were.
-define check_api
-	export $(SETTINGS)
-	old=$$(mktemp -d)
-	trap 'rm -rf "$$old"' EXIT
-	go build -o "$$old/apilist" ./internal/tools/apilist
-	for commit in $1; do
-		mkdir "$$old/$$commit"
-		git archive $$commit | tar -x -C "$$old/$$commit"
-		rm -rf "$$old/$$commit/bench/peers" # a program, which nobody can import, and slow to compile
-		"$$old/apilist" released "$$old/$$commit" || { echo "since $$commit" >&2; exit 1; }
-	done
-endef
-
-# The last release has every name of the earlier ones. check-api-earlier compiles those too.
-check-api: have-releases
-	@$(call check_api,$(lastword $(RELEASED)))
-
 # Every call by every kind of caller. make test tries only a part of that table.
 test-permissions:
 	@$(TEST) ./engine/realtime -run TestI9Permissions $(TESTFLAGS)
@@ -80,7 +62,7 @@ test-e2e: tools have-releases
 	@$(TEST) -parallel 4 $(E2E) $(TESTFLAGS)
 
 # The short tests of the packages whose goroutines share the most state. check-race has the others.
-CONCURRENT := ./cluster ./cli/node ./storage ./engine/realtime ./engine/api ./internal/core ./engine/socket
+CONCURRENT := ./cluster ./cli/node ./storage ./engine/realtime ./engine/api ./engine ./engine/socket
 
 test-race: setup build
 	@$(RACE) -short -p 3 $(CONCURRENT) $(TESTFLAGS)

@@ -1,5 +1,5 @@
 # The checks of correctness that do not fit into .ci/run. They run every night, and before a release.
-LONG_CHECKS := test-long test-compare check-race test-sample check-starved check-api-earlier check-upgrade check-packages \
+LONG_CHECKS := test-long test-compare check-race test-sample check-starved check-upgrade check-packages \
 	check-model check-observer check-stale check-crash check-flips check-backup check-bucket \
 	check-nemesis check-nemesis-nats check-nemesis-race check-soak check-recovery check-ends check-calls check-ldap check-hermes fuzz
 
@@ -45,9 +45,6 @@ check-starved: build
 		-exec 'env GOMAXPROCS=1 "$(CURDIR)/bin/starve"'
 
 EARLIER := $(filter-out $(lastword $(RELEASED)),$(RELEASED))
-
-check-api-earlier: have-releases
-	@$(call check_api,$(EARLIER))
 
 # For each release before the last, or those in RELEASES: a cluster whose nodes change one by one to this
 # binary and back, and the release's programs and web client against this server.

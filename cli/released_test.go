@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/cli"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // What package cli had when it was released. That this compiles is the test.
@@ -21,7 +22,7 @@ var (
 	_ *vfs.FS                                                                 = &cli.Disk
 	_                                                                         = cli.Config{
 		Addr: "", OpsAddr: "", Data: "", Memory: int64(0),
-		Registration: engine.Registration(""), MaxMessage: int(0), UserRate: engine.Rate{},
+		Registration: engine.Registration(""), MaxMessage: int(0), UserRate: ratelimit.Rate{},
 		JWTSecret: []byte(nil), JWKS: "", JWTIssuer: "", JWTAudience: []string(nil),
 		ClusterAddr: "", ClusterAdvertise: "", Join: []string(nil), ClusterKey: cluster.Key{}, WriteConcern: engine.Durability(""),
 		HeartbeatInterval: time.Duration(0), HeartbeatTimeout: time.Duration(0), Compression: false, AccessLog: false,

@@ -11,6 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -117,7 +120,7 @@ func (a *activityModel) shown(n *node, user, limit int) (lines []string, err err
 	var entries []string
 	inThreads := map[engine.ID]engine.Counts{}
 	for after := new(""); after != nil; {
-		page, err := n.Activity(n.t.Context(), a.users[user], *after, limit)
+		page, err := inbox.ListActivity(n.t.Context(), n.Engine, a.users[user], *after, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -191,7 +194,7 @@ func (a *activityModel) step(n *node, rng *rand.Rand, known []*modelMessage, cha
 		_, err = n.FollowThread(ctx, a.users[user], target.room, target.id, follow)
 		a.follows[userAndID{user, target.id}] = follow
 	case op > 9 && !target.root.IsZero():
-		_, err = n.ReadThread(ctx, a.users[user], target.room, target.id)
+		_, err = seen.ReadThread(ctx, n.Engine, a.users[user], target.room, target.id)
 		mark(target.root)
 	}
 	return err
@@ -219,10 +222,10 @@ func runActivityModel(t *testing.T, rng *rand.Rand) {
 	}
 	lobby := first.AddRoom("lobby", a.users[0])
 	for _, who := range a.users[1:] {
-		_, _, err := first.Join(t.Context(), who, lobby)
+		_, _, err := rooms.Join(t.Context(), first.Engine, who, lobby)
 		must(err)
 	}
-	direct, _, err := first.DirectRoom(t.Context(), a.users[0], []engine.ID{a.users[1].User})
+	direct, _, err := rooms.DirectRoom(t.Context(), first.Engine, a.users[0], []engine.ID{a.users[1].User})
 	must(err)
 	a.direct, a.rooms = direct.ID, []engine.ID{lobby, direct.ID}
 	for _, room := range []engine.ID{lobby, direct.ID, lobby} {

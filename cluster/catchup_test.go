@@ -14,7 +14,6 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // leftBehind returns a running node, and the disk of a stopped member that lacks 20 of its events.
@@ -41,7 +40,7 @@ func (n *node) holdCommitter() (release func()) {
 	held, released := make(chan struct{}), make(chan struct{})
 	var update sync.WaitGroup
 	update.Go(func() {
-		_, _ = (*core.Engine)(n.Engine).Update(n.t.Context(), func(*core.Update) error { close(held); <-released; return nil })
+		_, _ = n.Engine.Update(n.t.Context(), func(*engine.Update) error { close(held); <-released; return nil })
 	})
 	<-held
 	release = sync.OnceFunc(func() { close(released); update.Wait() })

@@ -14,7 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/restore/rewindmark"
 	"github.com/klatch-chat/klatch/internal/validator"
 )
@@ -37,7 +37,7 @@ type Cluster struct {
 	tail      tail
 	concern   *writeConcern
 	relays    *peering.Relayer
-	reports   *engine.Limiter[string] // of repeated log lines
+	reports   *ratelimit.Limiter[string] // of repeated log lines
 
 	// Fixed after Start.
 	engine *engine.Engine
@@ -110,7 +110,7 @@ func New(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: cfg.Logger, store: cfg.Store, origin: cfg.Store.Origin(), boot: boot(cfg.Now().UnixMilli()),
-		concern: newWriteConcern(cfg.Concern), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+		concern: newWriteConcern(cfg.Concern), reports: ratelimit.NewLimiter[string](ratelimit.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		replanNow: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 		runs: map[string]*member{}, members: map[engine.Origin]*member{}, drained: map[engine.Origin]bool{}, problems: map[engine.Origin]string{}, open: map[*link]struct{}{}, links: map[engine.Origin]*link{}, unlinkedSince: map[engine.Origin]time.Time{},
 		streams: map[engine.Origin]*source{}, adopted: lineage{}, older: map[engine.Origin]bool{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),
@@ -149,7 +149,7 @@ func (c *Cluster) Addr() string { return c.transport.addr() }
 // Start joins the cluster. It returns when the node has a link to every member that it
 // finds, or after startTimeout without them; the node then makes links in the background.
 func (c *Cluster) Start(ctx context.Context, e *engine.Engine) error {
-	if err := validator.Share((*core.Engine)(e), c.cfg.Key); err != nil {
+	if err := validator.Share(e, c.cfg.Key); err != nil {
 		return err
 	}
 	c.engine, c.begun = e, time.Now()

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -49,7 +51,7 @@ func runConsumerNode(t *testing.T) {
 	n := enginetest.New(t, *consumerData, storage.Options{})
 	c, err := New(Config{Store: n.Storage, Bind: "127.0.0.1:0", Key: testKey, Join: strings.Fields(*consumerJoin), Logger: log, snapshotAfter: 200})
 	check(err)
-	e := n.Start(engine.Config{Peers: c, Logger: log}).Facade()
+	e := n.Start(engine.Config{Peers: c, Logger: log}).Engine
 	check(c.Start(t.Context(), e))
 	_, err = e.Consume(engine.Consumer{Name: "test", Kinds: []engine.Kind{engine.KindPosted}, Handle: func(_ context.Context, ev *engine.Event) error {
 		_, err := fmt.Println("handled", ev.ID(), ev.Seq)
@@ -71,11 +73,11 @@ func runConsumerNode(t *testing.T) {
 		}
 		switch {
 		case who == nil:
-			if _, token, _, err := e.Register(t.Context(), engine.Registering{Username: fmt.Sprintf("n%x", rand.Uint64()), Password: "long enough"}); err == nil {
+			if _, token, _, err := accounts.Register(t.Context(), e, accounts.Registering{Username: fmt.Sprintf("n%x", rand.Uint64()), Password: "long enough"}); err == nil {
 				who, _ = e.Authenticate(t.Context(), token)
 			}
 		case room.ID.IsZero():
-			room, _, _ = e.CreateRoom(t.Context(), who, engine.NewRoom{Name: fmt.Sprintf("r%x", rand.Uint64())})
+			room, _, _ = rooms.CreateRoom(t.Context(), e, who, rooms.NewRoom{Name: fmt.Sprintf("r%x", rand.Uint64())})
 		default:
 			if m, r, err := e.Post(t.Context(), who, engine.NewMessage{Room: room.ID, Body: "hello"}); err == nil {
 				fmt.Println("acked", m.ID, r.Durability)

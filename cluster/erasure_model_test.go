@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/residue"
 	"github.com/klatch-chat/klatch/storage"
@@ -252,7 +253,7 @@ func runErasureModel(t *testing.T, rng *rand.Rand) {
 	m.users = []*engine.Identity{first.AddUser("ann"), first.AddUser("bob")}
 	m.rooms = []engine.ID{first.AddRoom("hall", m.users[0]), first.AddRoom("yard", m.users[0])}
 	for _, room := range m.rooms {
-		_, _, err := first.Join(t.Context(), m.users[1], room)
+		_, _, err := rooms.Join(t.Context(), first.Engine, m.users[1], room)
 		check(t, err)
 	}
 	m.sync()

@@ -8,7 +8,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/testenv"
@@ -32,7 +31,7 @@ func TestSnapshotOfAPeerThatHasNotErased(t *testing.T) {
 	must(t, err)
 	ops := erasure.Feature.Operations
 	order := ops[slices.IndexFunc(ops, func(op feature.Operation) bool { return op.ID == "adminOrderErasure" })]
-	_, err = order.Serve(t.Context(), &feature.Call{Engine: (*core.Engine)(a.Engine), Who: engine.TheOperator, Admin: true}, func(any) error { return nil })
+	_, err = order.Serve(t.Context(), &feature.Call{Engine: a.Engine, Who: engine.TheOperator, Admin: true}, func(any) error { return nil })
 	must(t, err)
 
 	b := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Join, c.snapshotAfter = []string{a.cluster.Addr()}, 10 })

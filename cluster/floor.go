@@ -6,7 +6,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// This file keeps cursors short where many nodes have written and gone: internal/core/position_floor.go
+// This file keeps cursors short where many nodes have written and gone: engine/position_floor.go
 // says what a floor is. The live node with the lowest ID makes a new one when more than
 // engine.FloorAfter of them are in each position. It holds what all linked peers have. Nodes pass
 // floors on to each other, and each reports the newest that it has. Cursors become relative to

@@ -96,7 +96,7 @@ func startNode(t testing.TB, fixture *enginetest.Node, change func(*Config), cha
 	for _, f := range changeEngine {
 		f(&engineCfg)
 	}
-	n.Engine = n.Start(engineCfg).Facade()
+	n.Engine = n.Start(engineCfg).Engine
 	must(t, n.cluster.Start(t.Context(), n.Engine))
 	n.OnStop(n.cluster.Close)
 	return n

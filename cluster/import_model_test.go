@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/importer"
 	chat "github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/testenv"
@@ -80,7 +79,7 @@ func (m *importModel) grow() {
 func (m *importModel) bring(n *node, reached int, cut bool) {
 	alone := false
 	server := &importer.Server{
-		Engine: (*core.Engine)(n.Engine), Store: n.store, Now: time.Now, MaxMessage: n.MaxMessage(),
+		Engine: n.Engine, Store: n.store, Now: time.Now, MaxMessage: n.MaxMessage(),
 		Apply: func(ctx context.Context, events []*engine.Event) error {
 			if cut && !alone && events[0].Kind == engine.KindPosted {
 				m.cut(n)

@@ -13,9 +13,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -23,7 +24,7 @@ import (
 func (n *node) moderate(who *engine.Identity, id string, room, message engine.ID, input string) (any, error) {
 	ops := moderation.Feature.Operations
 	op := ops[slices.IndexFunc(ops, func(op feature.Operation) bool { return op.ID == id })]
-	call := &feature.Call{Engine: (*core.Engine)(n.Engine), Who: who, Room: room, Message: message, Admin: who.Operator}
+	call := &feature.Call{Engine: n.Engine, Who: who, Room: room, Message: message, Admin: who.Operator}
 	return op.Serve(n.t.Context(), call, func(into any) error { return json.Unmarshal([]byte(input), into) })
 }
 
@@ -75,14 +76,14 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 			right = "post"
 		}
 	case d < 9:
-		_, _, err = n.Join(ctx, who, m.room)
+		_, _, err = rooms.Join(ctx, n.Engine, who, m.room)
 		if permitted = !m.banned[user]; role == engine.RoleNone {
 			if right = "join"; permitted {
 				m.roles[user] = engine.RoleMember
 			}
 		}
 	case d < 10:
-		_, err = n.SetMember(ctx, m.users[0], m.room, m.users[other].User, engine.RoleModerator)
+		_, err = rooms.SetMember(ctx, n.Engine, m.users[0], m.room, m.users[other].User, engine.RoleModerator)
 		if permitted = !m.banned[other]; permitted {
 			audit(m.roles[other] != engine.RoleModerator)
 			m.roles[other] = engine.RoleModerator
@@ -170,7 +171,7 @@ func (m *moderationModel) compare(t *testing.T, n *node) {
 	check(t, err)
 	listed, err := n.moderate(engine.TheOperator, "listReports", engine.ID{}, engine.ID{}, "")
 	check(t, err)
-	entries, _, err := n.AuditLog(engine.TheOperator, engine.ID{}, 1000)
+	entries, _, err := audit.List(n.Engine, engine.TheOperator, engine.ID{}, 1000)
 	check(t, err)
 	index := func(id engine.ID) int {
 		return slices.IndexFunc(m.users, func(who *engine.Identity) bool { return who.User == id })
@@ -277,11 +278,11 @@ func TestBanReachesANodeThatWasAway(t *testing.T) {
 	b = openNode(t, b.fs, engine.DurableLocal)
 	stop := moderation.StartPurger(b.Node.Engine, slog.Default())
 	defer func() { check(t, stop()) }()
-	_, _, err = b.Join(t.Context(), spammer, room)
+	_, _, err = rooms.Join(t.Context(), b.Engine, spammer, room)
 	check(t, err)
 	spam, _, err := b.Post(t.Context(), spammer, engine.NewMessage{Room: room, Body: "spam"})
 	check(t, err)
-	_, err = b.SetMember(t.Context(), owner, room, spammer.User, engine.RoleModerator)
+	_, err = rooms.SetMember(t.Context(), b.Engine, owner, room, spammer.User, engine.RoleModerator)
 	check(t, err)
 	_, err = b.moderate(owner, "setRoomRules", room, engine.ID{}, `{"slow_mode_s":5}`)
 	check(t, err)

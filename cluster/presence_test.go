@@ -12,6 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // ear is the far end of a session: it keeps all frames that it was sent.
@@ -74,12 +75,12 @@ func TestPresenceOverNodes(t *testing.T) {
 	eventually(t, "linked", linked(a, b))
 	ann, bob := a.AddUser("ann"), a.AddUser("bob")
 	room := a.AddRoom("hall", ann)
-	if _, _, err := a.Join(t.Context(), bob, room); err != nil {
+	if _, _, err := rooms.Join(t.Context(), a.Engine, bob, room); err != nil {
 		t.Fatal(err)
 	}
 	converge(t, a, b)
 	status := func(n *node, who *engine.Identity) engine.Status {
-		ms, _, err := n.Members(ann, room, engine.ID{}, 10)
+		ms, _, err := rooms.Members(n.Engine, ann, room, engine.ID{}, 10)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -141,7 +142,7 @@ func TestTypingDoesNotFollowItsPost(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	ann, bob := a.AddUser("ann"), a.AddUser("bob")
 	room := a.AddRoom("hall", ann)
-	_, _, err := a.Join(t.Context(), bob, room)
+	_, _, err := rooms.Join(t.Context(), a.Engine, bob, room)
 	must(t, err)
 	s, ear := a.connect(ann)
 	defer s.Close()

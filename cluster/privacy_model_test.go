@@ -15,6 +15,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -186,7 +188,7 @@ func (s *shop) create() {
 	if s.live(o.name) != nil {
 		return
 	}
-	n, ctx, room := s.current(), s.t.Context(), engine.NewRoom{Name: o.name, Private: true}
+	n, ctx, room := s.current(), s.t.Context(), rooms.NewRoom{Name: o.name, Private: true}
 	if o.keyed {
 		room.Key, room.Name = o.name, ""
 	}
@@ -196,11 +198,11 @@ func (s *shop) create() {
 		o.keyed = true // the first token creates it
 	case way == 0 && !s.appMode && !o.keyed:
 		var v engine.RoomView
-		v, _, err = n.CreateRoom(ctx, s.staff, room)
+		v, _, err = rooms.CreateRoom(ctx, n.Engine, s.staff, room)
 		o.id = v.ID
 	default:
-		var r engine.AdminRoom
-		r, _, err = n.AdminCreateRoom(ctx, engine.TheOperator, s.staff.User, room)
+		var r roomadmin.AdminRoom
+		r, _, err = roomadmin.AdminCreateRoom(ctx, n.Engine, engine.TheOperator, s.staff.User, room)
 		o.id = r.ID
 	}
 	s.note("the backend creates %s as %s, keyed %v: %v", o.name, o.id, o.keyed, err)
@@ -221,7 +223,7 @@ func (s *shop) give(o *order) {
 		n := s.current()
 		room, err := n.FindRoom(o.name)
 		if s.allowed(err) {
-			_, err = n.AdminSetMember(s.t.Context(), engine.TheOperator, room, engine.DerivedID("user", customer), engine.RoleMember)
+			_, err = roomadmin.AdminSetMember(s.t.Context(), n.Engine, engine.TheOperator, room, engine.DerivedID("user", customer), engine.RoleMember)
 			s.must(err)
 			s.note("the backend adds %s to %s, which is %s", customer, o.name, room)
 			if room != o.id {
@@ -250,17 +252,17 @@ func (s *shop) change(o *order) {
 	var err error
 	switch s.rng.IntN(4) {
 	case 0:
-		_, err = n.AdminUpdateRoom(ctx, engine.TheOperator, o.id, engine.RoomChange{Title: &text})
+		_, err = roomadmin.AdminUpdateRoom(ctx, n.Engine, engine.TheOperator, o.id, engine.RoomChange{Title: &text})
 		text = "gets a title"
 	case 1:
-		_, err = n.AdminUpdateRoom(ctx, engine.TheOperator, o.id, engine.RoomChange{Name: &text})
+		_, err = roomadmin.AdminUpdateRoom(ctx, n.Engine, engine.TheOperator, o.id, engine.RoomChange{Name: &text})
 		o.ended, text = !o.keyed, "is renamed"
 	case 2:
-		_, err = n.AdminDeleteRoom(ctx, engine.TheOperator, o.id)
+		_, err = roomadmin.AdminDeleteRoom(ctx, n.Engine, engine.TheOperator, o.id)
 		o.ended, text = true, "is deleted"
 	default:
 		if customer := anyOf(s, customers); s.appMode || o.keyed { // elsewhere a token joins again
-			_, err = n.AdminSetMember(ctx, engine.TheOperator, o.id, engine.DerivedID("user", customer), engine.RoleNone)
+			_, err = roomadmin.AdminSetMember(ctx, n.Engine, engine.TheOperator, o.id, engine.DerivedID("user", customer), engine.RoleNone)
 			delete(o.given, customer)
 			text = "loses " + customer
 		}
@@ -274,7 +276,7 @@ func (s *shop) meddle() {
 	n, ctx, name := anyOf(s, s.nodes), s.t.Context(), s.anyName()
 	if len(s.traps) == 0 || s.rng.IntN(3) == 0 {
 		owner, private := anyOf(s, customers), s.rng.IntN(3) > 0
-		v, _, err := n.CreateRoom(ctx, n.Identify(s.token(owner)), engine.NewRoom{Name: name, Private: private})
+		v, _, err := rooms.CreateRoom(ctx, n.Engine, n.Identify(s.token(owner)), rooms.NewRoom{Name: name, Private: private})
 		if s.allowed(err) {
 			s.note("%s creates %s as %s, private %v", owner, name, v.ID, private)
 			s.traps = append(s.traps, trap{owner, v.ID})
@@ -289,19 +291,19 @@ func (s *shop) meddle() {
 	var err error
 	switch s.rng.IntN(6) {
 	case 0, 1:
-		_, _, err = n.UpdateRoom(ctx, who, t.id, engine.RoomChange{Name: &name})
+		_, _, err = rooms.UpdateRoom(ctx, n.Engine, who, t.id, engine.RoomChange{Name: &name})
 	case 2:
-		_, _, err = n.UpdateRoom(ctx, who, t.id, engine.RoomChange{Private: new(bool)})
+		_, _, err = rooms.UpdateRoom(ctx, n.Engine, who, t.id, engine.RoomChange{Private: new(bool)})
 		name = "public"
 	case 3:
-		_, err = n.DeleteRoom(ctx, who, t.id)
+		_, err = rooms.DeleteRoom(ctx, n.Engine, who, t.id)
 		name = "deleted"
 	default:
 		victim := anyOf(s, customers)
 		if victim == t.owner {
 			return
 		}
-		_, err = n.SetMember(ctx, who, t.id, engine.DerivedID("user", victim), engine.RoleMember)
+		_, err = rooms.SetMember(ctx, n.Engine, who, t.id, engine.DerivedID("user", victim), engine.RoleMember)
 		name = "with " + victim
 	}
 	if s.allowed(err) {

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
@@ -45,7 +46,7 @@ func TestI2RestoredNode(t *testing.T) {
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	c := openNode(t, vfs.NewMem(), engine.DurableOne, b)
 	eventually(t, "linked", linked(a, b, c))
-	_, token, _, err := c.Register(context.Background(), engine.Registering{Username: "ann", Password: "password-ann"})
+	_, token, _, err := accounts.Register(context.Background(), c.Engine, accounts.Registering{Username: "ann", Password: "password-ann"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/features/search"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -55,13 +57,13 @@ func (c *searchCluster) move() {
 	var err error
 	switch i := slices.Index(c.members[room], who); {
 	case i < 0:
-		_, _, err = n.Join(c.t.Context(), who, room)
+		_, _, err = rooms.Join(c.t.Context(), n.Engine, who, room)
 		c.members[room] = append(c.members[room], who)
 	case c.rng.IntN(2) == 0:
-		_, err = n.Leave(c.t.Context(), who, room)
+		_, err = rooms.Leave(c.t.Context(), n.Engine, who, room)
 		c.members[room] = slices.Delete(c.members[room], i, i+1)
 	default:
-		_, err = n.RemoveMember(c.t.Context(), owner, room, who.User)
+		_, err = rooms.RemoveMember(c.t.Context(), n.Engine, owner, room, who.User)
 		c.members[room] = slices.Delete(c.members[room], i, i+1)
 	}
 	if err != nil {
@@ -169,8 +171,8 @@ func (c *searchCluster) scan(who *engine.Identity, s plainSearch) (found []engin
 }
 
 func (n *node) find(who *engine.Identity, text string, limit int) (found []engine.ID, err error) {
-	for r := (engine.SearchRequest{Text: text, Limit: limit}); ; {
-		p, err := n.Search(context.Background(), who, r)
+	for r := (search.SearchRequest{Text: text, Limit: limit}); ; {
+		p, err := search.Messages(context.Background(), n.Engine, who, r)
 		if err != nil {
 			return nil, err
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -109,7 +109,7 @@ func openStreamers(t *testing.T, count int, change ...func(*engine.Config)) (nod
 		}, change...))
 	}
 	eventually(t, "linked", linked(nodes...))
-	a, _, err := nodes[0].AddAccount(t.Context(), engine.TheOperator, engine.NewAccount{Username: "robot", Bot: true})
+	a, _, err := accounts.AddAccount(t.Context(), nodes[0].Engine, engine.TheOperator, accounts.NewAccount{Username: "robot", Bot: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -223,12 +223,12 @@ func TestStreamIsTakenOverOnAnotherNode(t *testing.T) {
 	t.Parallel()
 	var muted atomic.Bool
 	nodes, bot, room := openStreamers(t, 2, func(c *engine.Config) { c.Peers = mutedPeers{c.Peers.(*Cluster), &muted} })
-	a, b := (*core.Engine)(nodes[0].Engine), (*core.Engine)(nodes[1].Engine)
-	start := func(e *core.Engine, writer string) engine.ID {
+	a, b := nodes[0].Engine, nodes[1].Engine
+	start := func(e *engine.Engine, writer string) engine.ID {
 		m, _, _ := e.Post(t.Context(), bot, engine.NewMessage{Room: room, Stream: true, Nonce: "re-1", Writer: writer})
 		return m.ID
 	}
-	var conn core.WriterConn
+	var conn engine.WriterConn
 	id := start(a, "one")
 	a.HoldStream(id, &conn)
 	converge(t, nodes...)

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 const (
@@ -105,5 +105,5 @@ func hostOfIP(ip netip.Addr) netip.Addr {
 	if ip = ip.Unmap().WithZone(""); ip.IsLoopback() {
 		return ip
 	}
-	return engine.ClientNetwork(ip).Addr()
+	return ratelimit.ClientNetwork(ip).Addr()
 }

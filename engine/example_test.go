@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -24,11 +26,11 @@ func Example() {
 	check(err)
 	defer func() { check(errors.Join(chat.Close(), store.Close())) }()
 
-	_, token, _, err := chat.Register(ctx, engine.Registering{Username: "ada", Password: "correct horse"})
+	_, token, _, err := accounts.Register(ctx, chat, accounts.Registering{Username: "ada", Password: "correct horse"})
 	check(err)
 	ada, err := chat.Authenticate(ctx, token)
 	check(err)
-	room, _, err := chat.CreateRoom(ctx, ada, engine.NewRoom{Name: "general"})
+	room, _, err := rooms.CreateRoom(ctx, chat, ada, rooms.NewRoom{Name: "general"})
 	check(err)
 	_, receipt, err := chat.Post(ctx, ada, engine.NewMessage{Room: room.ID, Body: "hello"})
 	check(err) // when Post returns, the message is on disk

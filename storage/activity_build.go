@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A whole repair of views builds the activity index with the thread index. Later releases need none, but keep no
@@ -79,7 +79,7 @@ func (s *Store) runSteps(ctx context.Context, step func() (complete bool, err er
 		complete, err = step()
 		<-s.turn
 		switch {
-		case errors.Is(err, core.ErrUnavailable):
+		case errors.Is(err, engine.ErrUnavailable):
 			wait(ctx, activityRetry)
 		case err != nil:
 			s.damage.met(err)
@@ -131,7 +131,7 @@ func (b *activityBuild) fill(t *Tx) (next []byte, err error) {
 		return threadKey(threadCount), t.batch.DeleteRange(threadKey(activityEntry), threadKey(activityCrowdEnd+1), nil)
 	case bytes.HasPrefix(b.next, threads):
 		t.s.logBuild(message, "threads", threads, b.next)
-		next, err = t.s.scanBatch(threads, b.next, 2, func(ids, _ []byte) { t.changeThread(core.ID(ids), core.ID(ids[idSize:])) })
+		next, err = t.s.scanBatch(threads, b.next, 2, func(ids, _ []byte) { t.changeThread(engine.ID(ids), engine.ID(ids[idSize:])) })
 		if next == nil {
 			next = idKey(kindMention)
 		}
@@ -141,7 +141,7 @@ func (b *activityBuild) fill(t *Tx) (next []byte, err error) {
 	return t.s.scanBatch([]byte{kindMention}, b.next, 3, func(ids, v []byte) {
 		author, err := parseID(v)
 		t.note(err)
-		t.indexMention(core.ID(ids), core.ID(ids[idSize:]), core.ID(ids[2*idSize:]), author)
+		t.indexMention(engine.ID(ids), engine.ID(ids[idSize:]), engine.ID(ids[2*idSize:]), author)
 	})
 }
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A crowd is a thread that has had more than maxParticipants, or a reply with @room. Its head lists nobody, and a
@@ -37,7 +37,7 @@ func (t *Tx) updateCrowd(c *threadChange, old, h *threadHead) error {
 		return err
 	}
 	h.direct = room.Direct.Value
-	if !old.crowd || core.HasID(c.replies, old.everyone) {
+	if !old.crowd || engine.HasID(c.replies, old.everyone) {
 		if err := t.findEveryone(c, h); err != nil {
 			return err
 		}
@@ -53,14 +53,14 @@ func (t *Tx) updateCrowd(c *threadChange, old, h *threadHead) error {
 
 // isAsideToEveryone reports whether a reply is a mention for members who take no part in its thread, and that
 // the marker of the room does not cover.
-func isAsideToEveryone(r core.Reply) bool {
-	return r.ThreadOnly && !r.ID.Origin().Imported() && core.HasID(r.Mentions, core.ID{})
+func isAsideToEveryone(r engine.Reply) bool {
+	return r.ThreadOnly && !r.ID.Origin().Imported() && engine.HasID(r.Mentions, engine.ID{})
 }
 
 // findEveryone sets h.everyone from the newest replies. If the thread is longer, it assumes the worst of the rest.
 func (t *Tx) findEveryone(c *threadChange, h *threadHead) error {
-	h.everyone = core.ID{}
-	stored, err := t.get(threadKey(threadOfUser, core.ID{}, c.room, c.root))
+	h.everyone = engine.ID{}
+	stored, err := t.get(threadKey(threadOfUser, engine.ID{}, c.room, c.root))
 	if err != nil {
 		return err
 	}
@@ -69,9 +69,9 @@ func (t *Tx) findEveryone(c *threadChange, h *threadHead) error {
 		return err
 	}
 	steps := 0
-	return t.liveReplies(c, nil, func(r core.Reply) bool {
+	return t.liveReplies(c, nil, func(r engine.Reply) bool {
 		steps++
-		if isAsideToEveryone(r) || steps == core.UnreadReplySteps {
+		if isAsideToEveryone(r) || steps == engine.UnreadReplySteps {
 			h.everyone = r.ID
 		}
 		return h.everyone.IsZero()
@@ -88,7 +88,7 @@ func (t *Tx) listCrowd(c *threadChange, h *threadHead) error {
 	if err != nil {
 		return err
 	}
-	var end core.ID
+	var end engine.ID
 	copy(end[:], stored)
 	h.position = nextID(end)
 	if !t.s.threadRooms.has(c.room, hasCrowds) || stored == nil {
@@ -118,7 +118,7 @@ func (t *Tx) updateCrowdUsers(c *threadChange, h *threadHead) error {
 }
 
 // updateCrowdEntry writes or removes a user's entry for a crowd.
-func (t *Tx) updateCrowdEntry(c *threadChange, h *threadHead, user core.ID, joined core.Time) error {
+func (t *Tx) updateCrowdEntry(c *threadChange, h *threadHead, user engine.ID, joined engine.Time) error {
 	p, err := t.loadCrowdUser(c, h, user, joined)
 	if err != nil {
 		return err
@@ -138,7 +138,7 @@ func (t *Tx) updateCrowdEntry(c *threadChange, h *threadHead, user core.ID, join
 		}
 		before := parseState(old[idSize:])
 		before.user = user
-		t.deleteEntry(c, &before, core.ID(old))
+		t.deleteEntry(c, &before, engine.ID(old))
 	}
 	if now == nil {
 		return t.del(k)
@@ -149,7 +149,7 @@ func (t *Tx) updateCrowdEntry(c *threadChange, h *threadHead, user core.ID, join
 
 // loadCrowdUser reads a user's state in a crowd. An unread @room leaves the backlog uncounted, so readers decide
 // whether it counts.
-func (t *Tx) loadCrowdUser(c *threadChange, h *threadHead, user core.ID, joined core.Time) (participant, error) {
+func (t *Tx) loadCrowdUser(c *threadChange, h *threadHead, user engine.ID, joined engine.Time) (participant, error) {
 	p := participant{user: user}
 	involved, err := t.get(threadKey(threadOfUser, user, c.room, c.root))
 	if err != nil {
@@ -165,19 +165,19 @@ func (t *Tx) loadCrowdUser(c *threadChange, h *threadHead, user core.ID, joined 
 	if p.marker.Compare(h.last) >= 0 || !takesPart && p.marker.Compare(h.everyone) >= 0 {
 		return p, t.err
 	}
-	err = t.liveReplies(c, []core.ID{user}, func(r core.Reply) bool {
+	err = t.liveReplies(c, []engine.ID{user}, func(r engine.Reply) bool {
 		if !p.add(r) {
 			return false
 		}
 		if isAsideToEveryone(r) && r.ID.Time() >= joined {
-			p.backlog = backlog{replies: core.UnreadReplySteps}
+			p.backlog = backlog{replies: engine.UnreadReplySteps}
 		}
-		return p.replies < core.UnreadReplySteps
+		return p.replies < engine.UnreadReplySteps
 	})
 	return p, errors.Join(err, t.err)
 }
 
 // reaches reports whether an aside with @room may mean the members who joined at a time.
-func (h *threadHead) reaches(joined core.Time) bool {
+func (h *threadHead) reaches(joined engine.Time) bool {
 	return !h.everyone.IsZero() && h.everyone.Time() >= joined
 }

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A request reads each crowd after the user's cursor (activity_crowd.go). If it passes many in vain, it writes
@@ -19,11 +19,11 @@ const (
 
 // crowdCursor is a user's place in a room's list of crowds.
 type crowdCursor struct {
-	position core.ID
-	joined   core.Time // with which the entries were written
+	position engine.ID
+	joined   engine.Time // with which the entries were written
 }
 
-func cursorKey(user, room core.ID) []byte { return entryKey(user, sectionCursor, room) }
+func cursorKey(user, room engine.ID) []byte { return entryKey(user, sectionCursor, room) }
 
 func (c crowdCursor) encode() []byte {
 	return binary.BigEndian.AppendUint64(c.position[:], uint64(c.joined))
@@ -36,17 +36,17 @@ func parseCursor(v []byte, err error) (crowdCursor, error) {
 	if len(v) != idSize+8 {
 		return crowdCursor{}, errRecord
 	}
-	return crowdCursor{core.ID(v), core.Time(binary.BigEndian.Uint64(v[idSize:]))}, nil
+	return crowdCursor{engine.ID(v), engine.Time(binary.BigEndian.Uint64(v[idSize:]))}, nil
 }
 
 // readCursor returns a member's cursor. It begins again when their time of joining changes, because @room means
 // other replies then.
-func readCursor(g getter, state core.State, user, room core.ID) (crowdCursor, error) {
+func readCursor(g getter, state engine.State, user, room engine.ID) (crowdCursor, error) {
 	cursor, err := parseCursor(g.get(cursorKey(user, room)))
 	if err != nil {
 		return crowdCursor{}, err
 	}
-	joined, err := core.JoinedAt(state, room, user)
+	joined, err := engine.JoinedAt(state, room, user)
 	if err != nil {
 		return crowdCursor{}, err
 	}
@@ -58,12 +58,12 @@ func readCursor(g getter, state core.State, user, room core.ID) (crowdCursor, er
 
 // listedCrowd is an item of a room's list.
 type listedCrowd struct {
-	root core.ID
+	root engine.ID
 	threadHead
 }
 
 // crowdsAfter returns the crowds after a position of a room's list, at most limit.
-func (s *Store) crowdsAfter(room, position core.ID, limit int) ([]listedCrowd, error) {
+func (s *Store) crowdsAfter(room, position engine.ID, limit int) ([]listedCrowd, error) {
 	it, err := s.iter(threadPrefix(activityCrowd, room))
 	if err != nil {
 		return nil, err
@@ -78,14 +78,14 @@ func (s *Store) crowdsAfter(room, position core.ID, limit int) ([]listedCrowd, e
 		if err != nil {
 			return nil, done(it, err)
 		}
-		crowds = append(crowds, listedCrowd{core.ID(v), h})
+		crowds = append(crowds, listedCrowd{engine.ID(v), h})
 	}
 	return crowds, done(it, nil)
 }
 
 // moveCursor moves a user's cursor to the end of a room's list, in short batches. It stops when the committer
 // needs the store, or the store takes no writes.
-func (s *Store) moveCursor(user, room core.ID) error {
+func (s *Store) moveCursor(user, room engine.ID) error {
 	_, end, err := s.work.begin(context.Background())
 	if err != nil {
 		return nil // the store is closing
@@ -99,7 +99,7 @@ func (s *Store) moveCursor(user, room core.ID) error {
 		}
 		more, err = s.stepCursor(user, room)
 		<-s.turn
-		if errors.Is(err, core.ErrUnavailable) {
+		if errors.Is(err, engine.ErrUnavailable) {
 			return nil
 		}
 		if err != nil {
@@ -110,7 +110,7 @@ func (s *Store) moveCursor(user, room core.ID) error {
 }
 
 // stepCursor commits one batch of moveCursor. The caller has the store's turn.
-func (s *Store) stepCursor(user, room core.ID) (more bool, err error) {
+func (s *Store) stepCursor(user, room engine.ID) (more bool, err error) {
 	if err := s.writable(); err != nil {
 		return false, err
 	}

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The values of the activity index:
@@ -30,17 +30,17 @@ const (
 )
 
 type threadHead struct {
-	last          core.ID
+	last          engine.ID
 	direct, crowd bool
 	participants  []participant // unless it is a crowd
 
 	// Only in a crowd.
-	position core.ID // in the list of its room
-	everyone core.ID // no later reply is an aside with @room; zero: none is
+	position engine.ID // in the list of its room
+	everyone engine.ID // no later reply is an aside with @room; zero: none is
 }
 
 type participant struct {
-	user, marker core.ID
+	user, marker engine.ID
 	follows      bool
 	backlog
 	stale bool // the backlog must be counted again; not stored
@@ -48,58 +48,58 @@ type participant struct {
 
 // backlog counts the replies after a user's marker and after their own last reply.
 type backlog struct {
-	replies    uint16 // at core.UnreadReplySteps the other fields have no meaning
+	replies    uint16 // at engine.UnreadReplySteps the other fields have no meaning
 	threadOnly uint8
 	mentions   uint8 // among threadOnly
 	inRoom     bool  // there are others, which the marker of the room may cover
 }
 
 // add adds a reply to the backlog. It returns false if the user has seen it, and so all before it.
-func (p *participant) add(r core.Reply) bool {
+func (p *participant) add(r engine.Reply) bool {
 	switch {
 	case r.User == p.user || r.ID.Compare(p.marker) <= 0:
 		return false
-	case p.replies >= core.UnreadReplySteps-1:
-		p.backlog = backlog{replies: core.UnreadReplySteps}
+	case p.replies >= engine.UnreadReplySteps-1:
+		p.backlog = backlog{replies: engine.UnreadReplySteps}
 		return true
 	case r.ID.Origin().Imported():
 	case !r.ThreadOnly:
 		p.inRoom = true
 	default:
-		if p.threadOnly = min(p.threadOnly+1, core.UnreadLimit); core.HasID(r.Mentions, p.user) {
-			p.mentions = min(p.mentions+1, core.UnreadLimit)
+		if p.threadOnly = min(p.threadOnly+1, engine.UnreadLimit); engine.HasID(r.Mentions, p.user) {
+			p.mentions = min(p.mentions+1, engine.UnreadLimit)
 		}
 	}
 	p.replies++
 	return true
 }
 
-func (p *participant) unread() core.Counts {
+func (p *participant) unread() engine.Counts {
 	if p.follows {
-		return core.Counts{Unread: int(p.threadOnly), Mentions: int(p.mentions)}
+		return engine.Counts{Unread: int(p.threadOnly), Mentions: int(p.mentions)}
 	}
-	return core.Counts{Unread: int(p.mentions), Mentions: int(p.mentions)}
+	return engine.Counts{Unread: int(p.mentions), Mentions: int(p.mentions)}
 }
 
-func (h *threadHead) find(user core.ID) (int, bool) {
-	return slices.BinarySearchFunc(h.participants, user, func(p participant, user core.ID) int { return p.user.Compare(user) })
+func (h *threadHead) find(user engine.ID) (int, bool) {
+	return slices.BinarySearchFunc(h.participants, user, func(p participant, user engine.ID) int { return p.user.Compare(user) })
 }
 
-func entryKey(user core.ID, section byte, ids ...core.ID) []byte {
+func entryKey(user engine.ID, section byte, ids ...engine.ID) []byte {
 	return append(appendIDs(threadPrefix(activityEntry, user), section, ids...), noSuffix)
 }
 
-func pendingKey(user, room, root core.ID) []byte { return entryKey(user, sectionPending, room, root) }
+func pendingKey(user, room, root engine.ID) []byte { return entryKey(user, sectionPending, room, root) }
 
-func byRoomKey(user, room, last core.ID) []byte {
+func byRoomKey(user, room, last engine.ID) []byte {
 	return entryKey(user, sectionByRoom, room, invertedID(last))
 }
 
-func orderedKey(user, message core.ID, kind byte) []byte {
+func orderedKey(user, message engine.ID, kind byte) []byte {
 	return append(appendIDs(threadPrefix(activityEntry, user), sectionOrdered, invertedID(message)), kind, noSuffix)
 }
 
-func invertedID(id core.ID) core.ID {
+func invertedID(id engine.ID) engine.ID {
 	for i := range id {
 		id[i] = ^id[i]
 	}
@@ -107,19 +107,19 @@ func invertedID(id core.ID) core.ID {
 }
 
 func (p *participant) isPending() bool {
-	return p.unread().Unread > 0 || p.replies == core.UnreadReplySteps
+	return p.unread().Unread > 0 || p.replies == engine.UnreadReplySteps
 }
 
 func (p *participant) needsEntry() bool { return p.follows || p.isPending() }
 
-func (p *participant) entryKeys(c *threadChange, last core.ID) [][]byte {
+func (p *participant) entryKeys(c *threadChange, last engine.ID) [][]byte {
 	if p.isPending() {
 		return [][]byte{pendingKey(p.user, c.room, c.root)}
 	}
 	return [][]byte{orderedKey(p.user, last, entryThread), byRoomKey(p.user, c.room, last)}
 }
 
-func (p *participant) entry(c *threadChange, last core.ID) []byte {
+func (p *participant) entry(c *threadChange, last engine.ID) []byte {
 	v := make([]byte, 0, 3*idSize+stateSize)
 	v = append(v, c.room[:]...)
 	v = append(v, c.root[:]...)
@@ -128,24 +128,24 @@ func (p *participant) entry(c *threadChange, last core.ID) []byte {
 }
 
 // parseActivity parses an entry. k is its key after the user.
-func parseActivity(k, v []byte) (core.IndexedActivity, error) {
+func parseActivity(k, v []byte) (engine.IndexedActivity, error) {
 	if len(k) < idSize+3 {
-		return core.IndexedActivity{}, errKey
+		return engine.IndexedActivity{}, errKey
 	}
 	if k[0] == sectionOrdered && k[1+idSize] == entryMention && len(v) == 2*idSize {
-		return core.IndexedActivity{Room: core.ID(v), Message: invertedID(core.ID(k[1:])), Author: core.ID(v[idSize:])}, nil
+		return engine.IndexedActivity{Room: engine.ID(v), Message: invertedID(engine.ID(k[1:])), Author: engine.ID(v[idSize:])}, nil
 	}
 	if len(v) != 3*idSize+stateSize {
-		return core.IndexedActivity{}, errRecord
+		return engine.IndexedActivity{}, errRecord
 	}
 	p := parseState(v[3*idSize:])
-	return core.IndexedActivity{
-		Room:      core.ID(v),
-		Root:      core.ID(v[idSize:]),
-		Message:   core.ID(v[2*idSize:]),
+	return engine.IndexedActivity{
+		Room:      engine.ID(v),
+		Root:      engine.ID(v[idSize:]),
+		Message:   engine.ID(v[2*idSize:]),
 		Following: p.follows,
 		Pending:   k[0] == sectionPending,
-		Counted:   p.replies < core.UnreadReplySteps,
+		Counted:   p.replies < engine.UnreadReplySteps,
 		Marker:    p.marker,
 		InRoom:    p.inRoom,
 		OnlyHere:  p.unread(),
@@ -165,7 +165,7 @@ func (p *participant) appendState(dst []byte) []byte {
 }
 
 func parseState(v []byte) participant {
-	marker, v := core.ID(v), v[idSize:]
+	marker, v := engine.ID(v), v[idSize:]
 	return participant{marker: marker, follows: v[0] == 1, backlog: backlog{binary.BigEndian.Uint16(v[1:]), v[3], v[4], v[5] == 1}}
 }
 
@@ -188,10 +188,10 @@ func parseHead(v []byte) (h threadHead, err error) {
 	if len(v) < headSize {
 		return threadHead{}, errRecord
 	}
-	h = threadHead{last: core.ID(v), direct: v[idSize] == 1, crowd: v[idSize+1] == 1}
+	h = threadHead{last: engine.ID(v), direct: v[idSize] == 1, crowd: v[idSize+1] == 1}
 	if h.crowd && len(v) == crowdHeadSize {
-		h.position = core.ID(v[headSize:])
-		h.everyone = core.ID(v[headSize+idSize:])
+		h.position = engine.ID(v[headSize:])
+		h.everyone = engine.ID(v[headSize+idSize:])
 		return h, nil
 	}
 	if h.crowd || len(v)%(idSize+stateSize) != headSize {
@@ -199,7 +199,7 @@ func parseHead(v []byte) (h threadHead, err error) {
 	}
 	for part := range slices.Chunk(v[headSize:], idSize+stateSize) {
 		p := parseState(part[idSize:])
-		p.user = core.ID(part)
+		p.user = engine.ID(part)
 		h.participants = append(h.participants, p)
 	}
 	return h, nil

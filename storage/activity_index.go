@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The activity index makes a user's activity one scan, which covers their unread threads and then a page. It
@@ -46,14 +46,14 @@ const (
 
 // threadChange is what a batch has changed about a thread.
 type threadChange struct {
-	room, root core.ID
-	replies    []core.ID
-	users      []core.ID // whose records or part in the thread have changed
-	rewritten  bool      // a reply was changed or removed
+	room, root engine.ID
+	replies    []engine.ID
+	users      []engine.ID // whose records or part in the thread have changed
+	rewritten  bool        // a reply was changed or removed
 	allUsers   bool
 }
 
-func (t *Tx) changeThread(room, root core.ID) *threadChange {
+func (t *Tx) changeThread(room, root engine.ID) *threadChange {
 	c := t.threads[idPair{room, root}]
 	if c == nil {
 		if t.threads == nil {
@@ -65,13 +65,13 @@ func (t *Tx) changeThread(room, root core.ID) *threadChange {
 	return c
 }
 
-func (t *Tx) changeParticipant(user, room, root core.ID) {
+func (t *Tx) changeParticipant(user, room, root engine.ID) {
 	c := t.changeThread(room, root)
 	c.users, t.movesParticipants = append(c.users, user), true
 }
 
 // changeThreadsOf notes that all threads of a room may have other participants.
-func (t *Tx) changeThreadsOf(room core.ID) error {
+func (t *Tx) changeThreadsOf(room engine.ID) error {
 	roots, err := t.s.ThreadsIn(room)
 	for _, root := range roots {
 		t.changeThread(room, root).allUsers = true
@@ -80,9 +80,9 @@ func (t *Tx) changeThreadsOf(room core.ID) error {
 }
 
 // noteNewMember notes a user of whom a room has had no membership before, not even an ended one.
-func (t *Tx) noteNewMember(room, user core.ID) {
+func (t *Tx) noteNewMember(room, user engine.ID) {
 	if t.newMembers == nil {
-		t.newMembers = map[core.ID][]core.ID{}
+		t.newMembers = map[engine.ID][]engine.ID{}
 	}
 	t.newMembers[room] = append(t.newMembers[room], user)
 }
@@ -106,7 +106,7 @@ func (t *Tx) indexNewMembers() error {
 }
 
 // indexMention adds a mention. One of the whole room is only noted for its room.
-func (t *Tx) indexMention(target, room, message, author core.ID) {
+func (t *Tx) indexMention(target, room, message, author engine.ID) {
 	if target.IsZero() {
 		t.noteRoom(room, hasEveryone)
 	} else {
@@ -166,45 +166,45 @@ func (t *Tx) setHead(k []byte, h *threadHead) error {
 	return t.set(k, h.encode())
 }
 
-func sortedIDs(ids []core.ID) []core.ID {
-	slices.SortFunc(ids, core.ID.Compare)
+func sortedIDs(ids []engine.ID) []engine.ID {
+	slices.SortFunc(ids, engine.ID.Compare)
 	return slices.Compact(ids)
 }
 
 // lastReply returns the newest live reply after the batch, or zero.
-func (t *Tx) lastReply(c *threadChange, before core.ID) (last core.ID, err error) {
+func (t *Tx) lastReply(c *threadChange, before engine.ID) (last engine.ID, err error) {
 	if !c.rewritten && len(c.replies) == 0 {
 		return before, nil
 	}
 	if !c.rewritten {
 		return c.replies[len(c.replies)-1], nil
 	}
-	err = t.liveReplies(c, nil, func(r core.Reply) bool { last = r.ID; return false })
+	err = t.liveReplies(c, nil, func(r engine.Reply) bool { last = r.ID; return false })
 	return last, err
 }
 
 // changedReply returns one of c.replies.
-func (t *Tx) changedReply(c *threadChange, id core.ID) (r core.Reply, live bool) {
+func (t *Tx) changedReply(c *threadChange, id engine.ID) (r engine.Reply, live bool) {
 	return parseReply(id, t.overlay[string(threadKey(threadReply, c.room, c.root, id))])
 }
 
 // liveReplies is Store.LiveReplies with the changes of the batch.
-func (t *Tx) liveReplies(c *threadChange, users []core.ID, yield func(core.Reply) bool) error {
+func (t *Tx) liveReplies(c *threadChange, users []engine.ID, yield func(engine.Reply) bool) error {
 	i, more := len(c.replies)-1, true
-	downTo := func(id core.ID) (changed bool) {
+	downTo := func(id engine.ID) (changed bool) {
 		for ; more && i >= 0 && c.replies[i].Compare(id) >= 0; i-- {
 			r, live := t.changedReply(c, c.replies[i])
 			more, changed = !live || yield(r), c.replies[i] == id
 		}
 		return changed
 	}
-	err := t.s.LiveRepliesFor(users, c.room, c.root, func(r core.Reply) bool {
+	err := t.s.LiveRepliesFor(users, c.room, c.root, func(r engine.Reply) bool {
 		if !downTo(r.ID) && more {
 			more = yield(r)
 		}
 		return more
 	})
-	downTo(core.ID{})
+	downTo(engine.ID{})
 	return err
 }
 
@@ -223,7 +223,7 @@ func (t *Tx) addAllUsers(c *threadChange, h *threadHead) error {
 		return nil
 	}
 	c.users = append(c.users, t.newMembers[c.room]...)
-	return t.s.scanThreads(appendIDs(nil, kindMemberReg, c.room), func(user core.ID, _ []byte) {
+	return t.s.scanThreads(appendIDs(nil, kindMemberReg, c.room), func(user engine.ID, _ []byte) {
 		c.users = append(c.users, user)
 	})
 }
@@ -260,24 +260,24 @@ func (t *Tx) loadParticipants(c *threadChange, h *threadHead) error {
 }
 
 // readThreadRecord decodes a user's record about a thread, and reports whether there is a valid one.
-func readThreadRecord(g getter, user core.ID, typ string, room, root core.ID, into any) (found bool, err error) {
-	r, err := readRecord(g, user, core.RecordSet{Type: typ, Key: room.String() + "/" + root.String()})
+func readThreadRecord(g getter, user engine.ID, typ string, room, root engine.ID, into any) (found bool, err error) {
+	r, err := readRecord(g, user, engine.RecordSet{Type: typ, Key: room.String() + "/" + root.String()})
 	if err != nil {
 		return false, ignoreNotFound(err)
 	}
 	return json.Unmarshal([]byte(r.Value), into) == nil, nil
 }
 
-// loadParticipant reads a user's marker, and whether they follow the thread by the rules of core.ThreadReader.
+// loadParticipant reads a user's marker, and whether they follow the thread by the rules of engine.ThreadReader.
 func (t *Tx) loadParticipant(c *threadChange, p *participant, direct bool, involved []byte) error {
-	var marker core.ID
-	if _, err := readThreadRecord(t, p.user, core.RecordThreadRead, c.room, c.root, &marker); err != nil {
+	var marker engine.ID
+	if _, err := readThreadRecord(t, p.user, engine.RecordThreadRead, c.room, c.root, &marker); err != nil {
 		return err
 	}
 	if marker != p.marker {
 		p.marker, p.stale = marker, true
 	}
-	said, err := readThreadRecord(t, p.user, core.RecordThreadFollow, c.room, c.root, &p.follows)
+	said, err := readThreadRecord(t, p.user, engine.RecordThreadFollow, c.room, c.root, &p.follows)
 	if err != nil || said {
 		return err
 	}
@@ -301,7 +301,7 @@ func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
 		}
 	}
 	var stale []*participant
-	var users []core.ID
+	var users []engine.ID
 	for i := range h.participants {
 		if p := &h.participants[i]; p.stale || c.rewritten {
 			if p.backlog, p.stale = (backlog{}), false; p.marker.Compare(h.last) < 0 {
@@ -312,8 +312,8 @@ func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
 	if len(stale) == 0 {
 		return nil
 	}
-	return t.liveReplies(c, sortedIDs(users), func(r core.Reply) bool {
-		stale = slices.DeleteFunc(stale, func(p *participant) bool { return !p.add(r) || p.replies == core.UnreadReplySteps })
+	return t.liveReplies(c, sortedIDs(users), func(r engine.Reply) bool {
+		stale = slices.DeleteFunc(stale, func(p *participant) bool { return !p.add(r) || p.replies == engine.UnreadReplySteps })
 		return len(stale) > 0
 	})
 }
@@ -336,14 +336,14 @@ func (t *Tx) writeEntries(c *threadChange, old, now *threadHead) {
 	}
 }
 
-func (t *Tx) setEntry(c *threadChange, p *participant, last core.ID) {
+func (t *Tx) setEntry(c *threadChange, p *participant, last engine.ID) {
 	entry := p.entry(c, last)
 	for _, k := range p.entryKeys(c, last) {
 		t.note(t.set(k, entry))
 	}
 }
 
-func (t *Tx) deleteEntry(c *threadChange, p *participant, last core.ID) {
+func (t *Tx) deleteEntry(c *threadChange, p *participant, last engine.ID) {
 	if !p.needsEntry() {
 		return
 	}

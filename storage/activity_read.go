@@ -6,20 +6,20 @@ import (
 	"math"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-type engineActivity = core.ActivitySource
+type engineActivity = engine.ActivitySource
 
 type activityIndex struct{ s *Store }
 
 func (x activityIndex) Complete() bool { return x.s.activityIndexed.Load() }
 
-func (x activityIndex) MayMentionEveryone(room core.ID) bool {
+func (x activityIndex) MayMentionEveryone(room engine.ID) bool {
 	return x.s.threadRooms.has(room, hasEveryone)
 }
 
-func (x activityIndex) Scan(user core.ID, rooms []core.ID, blocked core.BlockSet, from core.ID, yield func(int, core.IndexedActivity) bool) error {
+func (x activityIndex) Scan(user engine.ID, rooms []engine.ID, blocked engine.BlockSet, from engine.ID, yield func(int, engine.IndexedActivity) bool) error {
 	installed := x.s.installed.Load()
 	prefix := threadPrefix(activityEntry, user)
 	it, err := x.s.iter(prefix)
@@ -50,10 +50,10 @@ const maxSkippedEntries = 200
 // activityScan is one call of Scan.
 type activityScan struct {
 	s       *Store
-	user    core.ID
-	rooms   []core.ID
-	blocked core.BlockSet
-	yield   func(room int, e core.IndexedActivity) bool
+	user    engine.ID
+	rooms   []engine.ID
+	blocked engine.BlockSet
+	yield   func(room int, e engine.IndexedActivity) bool
 
 	// entries has the user's keys. It is older than the lists of crowds that the scan reads, so a thread that
 	// becomes a crowd meanwhile is in one of them.
@@ -61,10 +61,10 @@ type activityScan struct {
 	prefix  int // length of the iterator's prefix
 
 	listed map[idPair]bool // room and root of the crowds after the user's cursors
-	behind []core.ID       // rooms whose cursor is worth moving
+	behind []engine.ID     // rooms whose cursor is worth moving
 }
 
-func (a *activityScan) run(from core.ID) error {
+func (a *activityScan) run(from engine.ID) error {
 	for i, room := range a.rooms {
 		if !a.s.threadRooms.has(room, hasCrowds) {
 			continue
@@ -109,20 +109,20 @@ func (a *activityScan) crowds(i int) (more bool, err error) {
 		if mentioned {
 			unread++
 		}
-		e := core.IndexedActivity{Room: room, Root: crowd.root, Following: takesPart, Pending: true}
+		e := engine.IndexedActivity{Room: room, Root: crowd.root, Following: takesPart, Pending: true}
 		if (takesPart || mentioned) && !a.yield(i, e) {
 			return false, nil
 		}
 	}
 	// An entry for an unread @room would save nothing, until the room's count is full.
-	if len(crowds)-min(unread, core.UnreadLimit) > maxPassedCrowds {
+	if len(crowds)-min(unread, engine.UnreadLimit) > maxPassedCrowds {
 		a.behind = append(a.behind, room)
 	}
 	return true, nil
 }
 
 // partIn reports whether the user takes part in a crowd, or else may have an unread @room there.
-func (a *activityScan) partIn(room core.ID, crowd *listedCrowd, joined core.Time) (takesPart, mentioned bool, err error) {
+func (a *activityScan) partIn(room engine.ID, crowd *listedCrowd, joined engine.Time) (takesPart, mentioned bool, err error) {
 	if crowd.last.IsZero() {
 		return false, false, nil
 	}
@@ -136,37 +136,37 @@ func (a *activityScan) partIn(room core.ID, crowd *listedCrowd, joined core.Time
 	if !crowd.reaches(joined) {
 		return false, false, nil
 	}
-	var marker core.ID
-	if _, err := readThreadRecord(a.s, a.user, core.RecordThreadRead, room, crowd.root, &marker); err != nil {
+	var marker engine.ID
+	if _, err := readThreadRecord(a.s, a.user, engine.RecordThreadRead, room, crowd.root, &marker); err != nil {
 		return false, false, err
 	}
 	return false, marker.Compare(crowd.everyone) < 0, nil
 }
 
-func (a *activityScan) entry() (core.IndexedActivity, error) {
+func (a *activityScan) entry() (engine.IndexedActivity, error) {
 	return parseActivity(a.entries.Key()[a.prefix:], a.entries.Value())
 }
 
 // offer yields an entry, unless the list of crowds has replaced it.
-func (a *activityScan) offer(room int, e core.IndexedActivity) bool {
+func (a *activityScan) offer(room int, e engine.IndexedActivity) bool {
 	return a.listed[idPair{e.Room, e.Root}] || a.yield(room, e)
 }
 
 // byTime yields the pending entries, and then the others from a message on.
-func (a *activityScan) byTime(from core.ID) error {
+func (a *activityScan) byTime(from engine.ID) error {
 	it := a.entries
 	skipped := 0
-	for ok := len(a.rooms) > 0 && it.SeekGE(pendingKey(a.user, a.rooms[0], core.ID{})); ok; {
+	for ok := len(a.rooms) > 0 && it.SeekGE(pendingKey(a.user, a.rooms[0], engine.ID{})); ok; {
 		e, err := a.entry()
 		if err != nil {
 			return err
 		}
-		i, member := slices.BinarySearchFunc(a.rooms, e.Room, core.ID.Compare)
+		i, member := slices.BinarySearchFunc(a.rooms, e.Room, engine.ID.Compare)
 		switch {
 		case e.Pending && i == len(a.rooms) || !e.Pending && e.Message.Compare(from) > 0:
 			ok = it.SeekGE(orderedKey(a.user, from, entryThread))
 		case e.Pending && !member:
-			ok = it.SeekGE(pendingKey(a.user, a.rooms[i], core.ID{}))
+			ok = it.SeekGE(pendingKey(a.user, a.rooms[i], engine.ID{}))
 		case member && !a.blocked.Has(e.Author):
 			ok = a.offer(i, e) && it.Next()
 		case skipped == maxSkippedEntries:
@@ -181,13 +181,13 @@ func (a *activityScan) byTime(from core.ID) error {
 
 // byRoom yields the threads and the mentions before a message for each room in turn. It costs two seeks for each
 // of the user's rooms, and nothing for other rooms.
-func (a *activityScan) byRoom(before core.ID) error {
+func (a *activityScan) byRoom(before engine.ID) error {
 	for i, room := range a.rooms {
 		if err := a.threadsIn(i, before); err != nil {
 			return err
 		}
-		err := a.s.MentionsExcept(a.blocked, a.user, room, before, func(message, author core.ID) bool {
-			return a.yield(i, core.IndexedActivity{Room: room, Message: message, Author: author})
+		err := a.s.MentionsExcept(a.blocked, a.user, room, before, func(message, author engine.ID) bool {
+			return a.yield(i, engine.IndexedActivity{Room: room, Message: message, Author: author})
 		})
 		if err != nil {
 			return err
@@ -196,7 +196,7 @@ func (a *activityScan) byRoom(before core.ID) error {
 	return nil
 }
 
-func (a *activityScan) threadsIn(i int, before core.ID) error {
+func (a *activityScan) threadsIn(i int, before engine.ID) error {
 	if !a.s.threadRooms.has(a.rooms[i], hasReplies) {
 		return nil
 	}

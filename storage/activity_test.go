@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Package inbox tests what the index says. These tests check that it says the same however it was built.
@@ -47,7 +46,7 @@ func activityOf(t *testing.T, s *Store, w *world) string {
 		for _, room := range rooms {
 			noError(t, s.moveCursor(user, room))
 		}
-		noError(t, activityIndex{s}.Scan(user, rooms, nil, lastPossibleID, func(_ int, e core.IndexedActivity) bool {
+		noError(t, activityIndex{s}.Scan(user, rooms, nil, lastPossibleID, func(_ int, e engine.IndexedActivity) bool {
 			if !e.Root.IsZero() && !e.Counted {
 				e.Message = engine.ID{}
 			}
@@ -162,7 +161,7 @@ func TestCursorPassesCrowds(t *testing.T) {
 		t.Helper()
 		before := s.Metrics().Steps
 		var roots []engine.ID
-		noError(t, activityIndex{s}.Scan(reader, []engine.ID{room}, nil, lastPossibleID, func(_ int, e core.IndexedActivity) bool {
+		noError(t, activityIndex{s}.Scan(reader, []engine.ID{room}, nil, lastPossibleID, func(_ int, e engine.IndexedActivity) bool {
 			roots = append(roots, e.Root)
 			return true
 		}))

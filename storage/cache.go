@@ -8,7 +8,7 @@ import (
 
 	"github.com/dgraph-io/ristretto/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // cache caches answers of the store. It never returns one that is older than the last commit.
@@ -53,32 +53,32 @@ const (
 	shardCount  = 4 * groupShards
 )
 
-func groupOf(s *core.Subject) uint32 {
-	switch core.SubjectKind(s[0]) {
-	case core.AboutMarker:
+func groupOf(s *engine.Subject) uint32 {
+	switch engine.SubjectKind(s[0]) {
+	case engine.AboutMarker:
 		return 0
-	case core.AboutContent, core.AboutAmended:
+	case engine.AboutContent, engine.AboutAmended:
 		return 1
-	case core.AboutRecords:
+	case engine.AboutRecords:
 		return 2
 	}
 	return 3
 }
 
 // aboutCredentials names the cache entry of a user's credentials. Its tag is AboutUser.
-const aboutCredentials core.SubjectKind = 'C'
+const aboutCredentials engine.SubjectKind = 'C'
 
 // aboutRecord names the cache entry of a record, with the hash of its key. Its tag is AboutRecords.
-const aboutRecord core.SubjectKind = 'k'
+const aboutRecord engine.SubjectKind = 'k'
 
 // defaultTag names the cache entry of the default rooms. Its tag is AboutPublic.
-var defaultTag = core.About('D', core.ID{}, core.ID{})
+var defaultTag = engine.About('D', engine.ID{}, engine.ID{})
 
 // entry is immutable once it is in the cache.
 type entry struct {
-	key   core.Subject // only for find
-	small bool         // see frontTable
-	deps  [2]core.Mark
+	key   engine.Subject // only for find
+	small bool           // see frontTable
+	deps  [2]engine.Mark
 	value any
 	err   error // ErrNotFound is cached too
 }
@@ -138,13 +138,13 @@ func (c *cache) setPage(key []byte, e *entry, cost int64) {
 	c.entries.UpdateMaxCost(c.size - min(used(c.pages), c.pages.MaxCost()))
 }
 
-func (c *cache) shard(s *core.Subject) uint32 {
+func (c *cache) shard(s *engine.Subject) uint32 {
 	return groupOf(s)*groupShards + uint32(maphash.Bytes(c.seed, s[:]))%groupShards
 }
 
-func (c *cache) mark(s *core.Subject) core.Mark {
+func (c *cache) mark(s *engine.Subject) engine.Mark {
 	i := c.shard(s)
-	return core.Mark{Place: i, Number: c.versions[i].Load()}
+	return engine.Mark{Place: i, Number: c.versions[i].Load()}
 }
 
 // invalidate makes all entries stale that have a tag in the shard.
@@ -157,7 +157,7 @@ func (c *cache) invalidateAll() {
 	}
 }
 
-func (c *cache) fresh(marks []core.Mark) bool {
+func (c *cache) fresh(marks []engine.Mark) bool {
 	for _, m := range marks {
 		if m.Place >= shardCount || c.versions[m.Place].Load() != m.Number {
 			return false
@@ -167,8 +167,8 @@ func (c *cache) fresh(marks []core.Mark) bool {
 }
 
 // Mark implements engine.Freshness.
-func (s *Store) Mark(about core.Subject) core.Mark {
-	if core.SubjectKind(about[0]) == core.AboutTypedRecords {
+func (s *Store) Mark(about engine.Subject) engine.Mark {
+	if engine.SubjectKind(about[0]) == engine.AboutTypedRecords {
 		s.cache.markedType(&about).Store(true)
 	}
 	return s.cache.mark(&about)
@@ -176,12 +176,12 @@ func (s *Store) Mark(about core.Subject) core.Mark {
 
 // markedType says whether a reader may depend on the type in a tag of AboutRecordType. Commits skip the tags of
 // other types: some are written all day, and a list of members is stale if any of its 200 shards changes.
-func (c *cache) markedType(tag *core.Subject) *atomic.Bool {
+func (c *cache) markedType(tag *engine.Subject) *atomic.Bool {
 	return &c.markedTypes[maphash.Bytes(c.seed, tag[1+idSize:])%uint64(len(c.markedTypes))]
 }
 
 // Fresh implements engine.Freshness.
-func (s *Store) Fresh(marks ...core.Mark) bool { return s.cache.fresh(marks) }
+func (s *Store) Fresh(marks ...engine.Mark) bool { return s.cache.fresh(marks) }
 
 var noEntry entry
 
@@ -194,7 +194,7 @@ func (c *cache) get(key []byte) (*entry, bool) {
 }
 
 // cached returns the cached answer, or loads and caches it. Its tags are a and b.
-func cached[T any](c *cache, answer, a, b core.Subject, cost int64, load func() (T, error)) (T, error) {
+func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func() (T, error)) (T, error) {
 	if e, ok := c.find(&answer); ok {
 		if v, ok := e.value.(T); ok {
 			c.hits.Add(1)
@@ -202,16 +202,16 @@ func cached[T any](c *cache, answer, a, b core.Subject, cost int64, load func() 
 		}
 	}
 	c.misses.Add(1)
-	e := &entry{key: answer, deps: [2]core.Mark{c.mark(&a), c.mark(&b)}}
+	e := &entry{key: answer, deps: [2]engine.Mark{c.mark(&a), c.mark(&b)}}
 	v, err := load()
-	if err == nil || errors.Is(err, core.ErrNotFound) {
+	if err == nil || errors.Is(err, engine.ErrNotFound) {
 		e.value, e.err = v, err
 		switch v := e.value.(type) {
-		case core.Room:
+		case engine.Room:
 			cost += int64(len(v.Topic) + len(v.Data))
-		case core.RecordSet:
+		case engine.RecordSet:
 			cost += int64(128 + len(v.Key) + len(v.Value) + len(v.Sealed))
-		case []core.Membership:
+		case []engine.Membership:
 			cost += int64(cap(v) * (idSize + 1))
 		case blockSet:
 			cost += int64(len(v) * idSize)
@@ -243,9 +243,9 @@ func (t *Tx) announce() (end func()) {
 	return t.s.cache.setPending(&pendingInvalidation{bypass: t.invalidated})
 }
 
-func (c *cache) bypasses(deps []core.Mark) bool {
+func (c *cache) bypasses(deps []engine.Mark) bool {
 	a := c.pending.Load()
-	return a != nil && a.bypass != nil && slices.ContainsFunc(deps, func(m core.Mark) bool { _, ok := a.bypass[m.Place]; return ok })
+	return a != nil && a.bypass != nil && slices.ContainsFunc(deps, func(m engine.Mark) bool { _, ok := a.bypass[m.Place]; return ok })
 }
 
 func (c *cache) announceAll() (end func()) { return c.setPending(&pendingInvalidation{all: true}) }

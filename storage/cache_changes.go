@@ -3,7 +3,7 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // changeList names the messages that the last versions of a shard of AboutAmended have changed, so that
@@ -18,7 +18,7 @@ type changeList struct {
 }
 
 type change struct {
-	message core.ID
+	message engine.ID
 	version uint64
 }
 
@@ -26,10 +26,10 @@ const maxChanges = 12
 
 // listChanges lists what the next version of a shard changes. The zero ID stands for any message.
 // Only the committer calls it.
-func (c *cache) listChanges(shard uint32, messages []core.ID) {
+func (c *cache) listChanges(shard uint32, messages []engine.ID) {
 	slot, now := &c.changes[shard%groupShards], c.versions[shard].Load()
 	l := &changeList{since: now, through: now + 1}
-	if len(messages) > maxChanges || slices.Contains(messages, core.ID{}) {
+	if len(messages) > maxChanges || slices.Contains(messages, engine.ID{}) {
 		l.since = l.through
 		slot.Store(l)
 		return
@@ -51,7 +51,7 @@ func (c *cache) listChanges(shard uint32, messages []core.ID) {
 // changedSince returns the changes after a mark of AboutAmended, including those of a batch that is being
 // committed, or false if they are not known. It looks at the announcement first: if that has ended by then,
 // the version has changed.
-func (c *cache) changedSince(m core.Mark) ([]change, bool) {
+func (c *cache) changedSince(m engine.Mark) ([]change, bool) {
 	if a := c.pending.Load(); a != nil && a.all {
 		return nil, false
 	}

@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // frontTable points to the small entries that were used last. Ristretto's Set takes effect later, so one request
@@ -20,12 +20,12 @@ func newFrontTable(cacheBytes int64) frontTable {
 	return make(frontTable, min(shardCount, max(1, cacheBytes/smallEntry)))
 }
 
-func (c *cache) slot(key *core.Subject) *atomic.Pointer[entry] {
+func (c *cache) slot(key *engine.Subject) *atomic.Pointer[entry] {
 	return &c.front[maphash.Bytes(c.seed, key[:])%uint64(len(c.front))]
 }
 
 // find returns the entry of a key, never nil, and whether it is valid now.
-func (c *cache) find(key *core.Subject) (*entry, bool) {
+func (c *cache) find(key *engine.Subject) (*entry, bool) {
 	valid := func(e *entry) bool { return !c.bypasses(e.deps[:]) && c.fresh(e.deps[:]) }
 	slot := c.slot(key)
 	if e := slot.Load(); e != nil && e.key == *key {
@@ -50,7 +50,7 @@ func (c *cache) set(e *entry, cost int64) {
 }
 
 // forget removes an entry whose tags do not show that it is useless.
-func (c *cache) forget(key core.Subject) {
+func (c *cache) forget(key engine.Subject) {
 	c.slot(&key).Store(nil)
 	c.entries.Del(key[:])
 }

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // markerTable caches read markers, of which a company has one for each member of each room. In Ristretto
@@ -27,7 +27,7 @@ type markerBucket struct {
 	markers []cachedMarker
 }
 
-type cachedMarker struct{ room, user, id core.ID }
+type cachedMarker struct{ room, user, id engine.ID }
 
 const markersPerBucket = 8
 
@@ -38,13 +38,13 @@ func newMarkerTable(cacheBytes int64) *markerTable {
 }
 
 // lock returns a marker's locked bucket, and its place there or -1.
-func (t *markerTable) lock(room, user core.ID) (*markerBucket, int) {
+func (t *markerTable) lock(room, user engine.ID) (*markerBucket, int) {
 	b := &t.buckets[maphash.Comparable(t.seed, idPair{room, user})%uint64(len(t.buckets))]
 	b.mu.Lock()
 	return b, slices.IndexFunc(b.markers, func(m cachedMarker) bool { return m.user == user && m.room == room })
 }
 
-func (t *markerTable) get(room, user core.ID) (id core.ID, ok bool) {
+func (t *markerTable) get(room, user engine.ID) (id engine.ID, ok bool) {
 	b, at := t.lock(room, user)
 	defer b.mu.Unlock()
 	if at < 0 {
@@ -93,9 +93,9 @@ func (t *markerTable) clear() {
 const markersAhead = 12
 
 // Marker implements engine.Pages. It is cached, because every post to a direct room needs it.
-func (s *Store) Marker(room, user core.ID) (marker core.ID, err error) {
+func (s *Store) Marker(room, user engine.ID) (marker engine.ID, err error) {
 	c := s.cache
-	bypass := c.pending.Load() != nil && c.bypasses([]core.Mark{s.Mark(core.About(core.AboutMarker, room, user))})
+	bypass := c.pending.Load() != nil && c.bypasses([]engine.Mark{s.Mark(engine.About(engine.AboutMarker, room, user))})
 	if id, ok := c.markers.get(room, user); ok && !bypass {
 		c.hits.Add(1)
 		return id, nil

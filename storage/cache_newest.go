@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The newest page of a room is the most frequent query, and every post changes the answer. So the
@@ -17,41 +17,41 @@ import (
 // one state of the store, and is correct for its versions.
 
 // Newest implements engine.Pages. Bytes that are meant for one reader only are never Shared.
-func (s *Store) Newest(room core.ID, limit int, reader core.ID) (core.NewestPage, error) {
+func (s *Store) Newest(room engine.ID, limit int, reader engine.ID) (engine.NewestPage, error) {
 	return s.newest(room, false, limit, reader)
 }
 
 // NewestCollapsed implements engine.Threads.
-func (s *Store) NewestCollapsed(room core.ID, limit int, reader core.ID) (core.NewestPage, error) {
+func (s *Store) NewestCollapsed(room engine.ID, limit int, reader engine.ID) (engine.NewestPage, error) {
 	return s.newest(room, true, limit, reader)
 }
 
-func (s *Store) newest(room core.ID, collapsed bool, limit int, reader core.ID) (core.NewestPage, error) {
+func (s *Store) newest(room engine.ID, collapsed bool, limit int, reader engine.ID) (engine.NewestPage, error) {
 	n := pageLimit(limit)
 	p, cached, err := s.newestPage(room, collapsed, n)
 	if err != nil {
-		return core.NewestPage{}, err
+		return engine.NewestPage{}, err
 	}
 	out, err := p.show(n, reader)
 	if err != nil {
-		return core.NewestPage{}, err
+		return engine.NewestPage{}, err
 	}
-	core.SetCached(&out, cached)
+	engine.SetCached(&out, cached)
 	return out, nil
 }
 
 // newestPage returns a page of at least n messages, unless the room has fewer or they do not fit a page.
-func (s *Store) newestPage(room core.ID, collapsed bool, n int) (p *newestPage, cached bool, err error) {
+func (s *Store) newestPage(room engine.ID, collapsed bool, n int) (p *newestPage, cached bool, err error) {
 	size := defaultPage
 	if n > size {
 		size = maxPage
 	}
-	amended := core.About(core.AboutAmended, room, core.ID{})
-	content := core.About(core.AboutContent, room, core.ID{})
-	marks := [2]core.Mark{s.cache.mark(&amended), s.cache.mark(&content)}
+	amended := engine.About(engine.AboutAmended, room, engine.ID{})
+	content := engine.About(engine.AboutContent, room, engine.ID{})
+	marks := [2]engine.Mark{s.cache.mark(&amended), s.cache.mark(&content)}
 	key := amended
 	if collapsed {
-		key = core.About(core.AboutAmended, room, room)
+		key = engine.About(engine.AboutAmended, room, room)
 	}
 	e := s.cache.getPage(key[:])
 	if kept, ok := e.value.(*newestPage); ok {
@@ -71,7 +71,7 @@ func (s *Store) newestPage(room core.ID, collapsed bool, n int) (p *newestPage, 
 		s.cache.pageExtensions.Add(1)
 	} else {
 		s.cache.pageMisses.Add(1)
-		p, err = s.updatePage(room, collapsed, size, nil, core.Mark{})
+		p, err = s.updatePage(room, collapsed, size, nil, engine.Mark{})
 	}
 	if err == nil {
 		s.cache.setPage(key[:], &entry{deps: marks, value: p}, int64(entryCost+p.Size()))
@@ -83,7 +83,7 @@ var errReordered = errors.New("the page must be read again")
 
 // updatePage returns a page with the messages of base, which is as new as a mark of AboutAmended, and the later
 // ones of the room. Without a base it reads a whole page.
-func (s *Store) updatePage(room core.ID, collapsed bool, size int, base *newestPage, since core.Mark) (_ *newestPage, err error) {
+func (s *Store) updatePage(room engine.ID, collapsed bool, size int, base *newestPage, since engine.Mark) (_ *newestPage, err error) {
 	t, err := s.timelineAfter(room, base.last(), collapsed)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (s *Store) updatePage(room core.ID, collapsed bool, size int, base *newestP
 	if collapsed {
 		src = withExpiredRoots{t, s, base.last()}
 	}
-	read, err := src.older(core.ID{}, size+1)
+	read, err := src.older(engine.ID{}, size+1)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (s *Store) updatePage(room core.ID, collapsed bool, size int, base *newestP
 	}
 
 	slices.SortFunc(read, func(a, b *message) int { return a.id.Compare(b.id) })
-	shown := make([]*core.Message, len(read))
+	shown := make([]*engine.Message, len(read))
 	for i, m := range read {
 		shown[i] = new(m.show())
 	}
@@ -126,7 +126,7 @@ func (s *Store) updatePage(room core.ID, collapsed bool, size int, base *newestP
 
 // readChanged returns the messages of a page that have changed since a mark, as a timeline sees them.
 // The error is errReordered if replacing them would not be enough.
-func (s *Store) readChanged(t *timeline, p *newestPage, since core.Mark) (list []*message, err error) {
+func (s *Store) readChanged(t *timeline, p *newestPage, since engine.Mark) (list []*message, err error) {
 	changes, known := s.cache.changedSince(since)
 	switch {
 	case known && len(changes) == 0:
@@ -158,7 +158,7 @@ func (s *Store) readChanged(t *timeline, p *newestPage, since core.Mark) (list [
 }
 
 // timelineAfter opens the messages that are newer than id.
-func (s *Store) timelineAfter(room, id core.ID, collapsed bool) (*timeline, error) {
+func (s *Store) timelineAfter(room, id engine.ID, collapsed bool) (*timeline, error) {
 	_, upper := bounds(appendIDs(nil, kindMessage, room))
 	it, err := s.within(messageKey(room, id, subLast+1), upper)
 	if err != nil {

@@ -3,17 +3,17 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
-// encodedPage is a page of messages that all readers share. It implements core.SharedPage.
+// encodedPage is a page of messages that all readers share. It implements engine.SharedPage.
 type encodedPage struct {
 	store    *Store
 	messages []cachedMessage // oldest first
-	next     *core.ID
-	common   core.NewestPage // as most readers see it; the messages' bytes are parts of its JSON
+	next     *engine.ID
+	common   engine.NewestPage // as most readers see it; the messages' bytes are parts of its JSON
 }
 
 // newestPage is the cached newest page of a room. cache_newest.go keeps it current.
@@ -25,8 +25,8 @@ type newestPage struct {
 
 // cachedMessage is a message as most readers see it.
 type cachedMessage struct {
-	core.Outline
-	user    core.ID // the author
+	engine.Outline
+	user    engine.ID // the author
 	json    []byte
 	size    int      // by pagesize.Of
 	reacted *reacted // nil: nobody has reacted
@@ -34,25 +34,25 @@ type cachedMessage struct {
 
 // reacted is what is needed to show a message to those who have reacted to it.
 type reacted struct {
-	message *core.Message
-	by      []core.ID // in order
-	many    bool      // more users have reacted than are listed
+	message *engine.Message
+	by      []engine.ID // in order
+	many    bool        // more users have reacted than are listed
 }
 
-func (p *newestPage) find(id core.ID) (int, bool) {
-	return slices.BinarySearchFunc(p.messages, id, func(m cachedMessage, id core.ID) int { return m.ID.Compare(id) })
+func (p *newestPage) find(id engine.ID) (int, bool) {
+	return slices.BinarySearchFunc(p.messages, id, func(m cachedMessage, id engine.ID) int { return m.ID.Compare(id) })
 }
 
 // last returns the ID of the newest message. p may be nil.
-func (p *newestPage) last() core.ID {
+func (p *newestPage) last() engine.ID {
 	if p == nil || len(p.messages) == 0 {
-		return core.ID{}
+		return engine.ID{}
 	}
 	return p.messages[len(p.messages)-1].ID
 }
 
 // put replaces or appends messages, oldest first, and finishes a new page.
-func (p *newestPage) put(scan *reactorScan, list []*core.Message) error {
+func (p *newestPage) put(scan *reactorScan, list []*engine.Message) error {
 	for _, m := range list {
 		encoded, err := encodeMessage(scan, m)
 		if err != nil {
@@ -71,7 +71,7 @@ func (p *newestPage) put(scan *reactorScan, list []*core.Message) error {
 		p.messages = slices.Clone(p.messages[from:])
 		p.more = true
 	}
-	var prev *core.ID
+	var prev *engine.ID
 	if p.more {
 		prev = new(p.messages[0].ID)
 	}
@@ -84,13 +84,13 @@ func (p *newestPage) put(scan *reactorScan, list []*core.Message) error {
 }
 
 // encodeMessage encodes a message, and finds out who has reacted to it.
-func encodeMessage(scan *reactorScan, m *core.Message) (cachedMessage, error) {
+func encodeMessage(scan *reactorScan, m *engine.Message) (cachedMessage, error) {
 	size := pagesize.Of(m)
 	json, err := jsonout.Message(make([]byte, 0, size), m)
 	if err != nil {
 		return cachedMessage{}, err
 	}
-	encoded := cachedMessage{Outline: core.OutlineOf(m), user: m.User, json: json, size: size}
+	encoded := cachedMessage{Outline: engine.OutlineOf(m), user: m.User, json: json, size: size}
 	if len(m.Reactions) == 0 {
 		return encoded, nil
 	}
@@ -103,8 +103,8 @@ func encodeMessage(scan *reactorScan, m *core.Message) (cachedMessage, error) {
 }
 
 // newEncodedPage joins messages, and takes their list over.
-func newEncodedPage(s *Store, messages []cachedMessage, prev, next *core.ID) (encodedPage, error) {
-	common, err := assemble(s, messages, prev, next, core.ID{})
+func newEncodedPage(s *Store, messages []cachedMessage, prev, next *engine.ID) (encodedPage, error) {
+	common, err := assemble(s, messages, prev, next, engine.ID{})
 	if err != nil {
 		return encodedPage{}, err
 	}
@@ -119,7 +119,7 @@ func newEncodedPage(s *Store, messages []cachedMessage, prev, next *core.ID) (en
 
 const cachedMessageCost = 224 // estimated bytes, beside those that are counted
 
-// Size implements core.SharedPage.
+// Size implements engine.SharedPage.
 func (p *encodedPage) Size() int {
 	bytes := 0
 	for _, m := range p.messages {
@@ -131,12 +131,12 @@ func (p *encodedPage) Size() int {
 	return bytes
 }
 
-// For implements core.SharedPage.
-func (p *encodedPage) For(reader core.ID) (core.NewestPage, error) {
+// For implements engine.SharedPage.
+func (p *encodedPage) For(reader engine.ID) (engine.NewestPage, error) {
 	all := reacted{by: p.common.Except, many: !p.common.Shared}
 	concerned, err := all.concerns(p.store, reader)
 	if err != nil {
-		return core.NewestPage{}, err
+		return engine.NewestPage{}, err
 	}
 	if concerned {
 		return assemble(p.store, p.messages, p.common.Prev, p.next, reader)
@@ -148,7 +148,7 @@ func (p *encodedPage) For(reader core.ID) (core.NewestPage, error) {
 	return out, nil
 }
 
-func cloneID(id *core.ID) *core.ID {
+func cloneID(id *engine.ID) *engine.ID {
 	if id == nil {
 		return nil
 	}
@@ -156,7 +156,7 @@ func cloneID(id *core.ID) *core.ID {
 }
 
 // show returns the last n messages for a reader.
-func (p *newestPage) show(n int, reader core.ID) (core.NewestPage, error) {
+func (p *newestPage) show(n int, reader engine.ID) (engine.NewestPage, error) {
 	if len(p.messages) <= n {
 		return p.For(reader)
 	}
@@ -170,10 +170,10 @@ const (
 )
 
 // assemble joins encoded messages. It encodes only those again that differ for the reader, who may be zero.
-func assemble(s *Store, list []cachedMessage, prev, next *core.ID, reader core.ID) (core.NewestPage, error) {
+func assemble(s *Store, list []cachedMessage, prev, next *engine.ID, reader engine.ID) (engine.NewestPage, error) {
 	size := pageFrame
-	outlines := make([]*core.Outline, len(list))
-	authors := slices.Grow([]core.ID(nil), len(list))
+	outlines := make([]*engine.Outline, len(list))
+	authors := slices.Grow([]engine.ID(nil), len(list))
 	for i := range list {
 		m := &list[i]
 		size += len(m.json) + 1
@@ -192,7 +192,7 @@ func assemble(s *Store, list []cachedMessage, prev, next *core.ID, reader core.I
 		}
 		concerned, err := m.reacted.concerns(s, reader)
 		if err != nil {
-			return core.NewestPage{}, err
+			return engine.NewestPage{}, err
 		}
 		if !concerned {
 			b = append(b, m.json...)
@@ -201,15 +201,15 @@ func assemble(s *Store, list []cachedMessage, prev, next *core.ID, reader core.I
 		personal = true
 		b, err = m.reacted.appendFor(b, s, reader)
 		if err != nil {
-			return core.NewestPage{}, err
+			return engine.NewestPage{}, err
 		}
 	}
 	b = jsonout.OptionalID(append(b, `],"prev":`...), prev)
 	b = jsonout.OptionalID(append(b, `,"next":`...), next)
 	b = append(b, "}\n"...)
 
-	out := core.NewestPage{JSON: slices.Clip(b), Prev: cloneID(prev), Authors: authors}
-	core.SetOutlines(&out, outlines)
+	out := engine.NewestPage{JSON: slices.Clip(b), Prev: cloneID(prev), Authors: authors}
+	engine.SetOutlines(&out, outlines)
 	if !personal {
 		out.Except, out.Shared = reactorsOf(list)
 	}
@@ -217,11 +217,11 @@ func assemble(s *Store, list []cachedMessage, prev, next *core.ID, reader core.I
 }
 
 // concerns reports whether the reader, or a user whom they block, may have reacted. r may be nil.
-func (r *reacted) concerns(s *Store, reader core.ID) (bool, error) {
+func (r *reacted) concerns(s *Store, reader engine.ID) (bool, error) {
 	if r == nil || reader.IsZero() || len(r.by) == 0 && !r.many {
 		return false, nil
 	}
-	_, found := slices.BinarySearchFunc(r.by, reader, core.ID.Compare)
+	_, found := slices.BinarySearchFunc(r.by, reader, engine.ID.Compare)
 	if found || r.many {
 		return true, nil
 	}
@@ -233,7 +233,7 @@ func (r *reacted) concerns(s *Store, reader core.ID) (bool, error) {
 }
 
 // appendFor encodes the message for a reader whom it concerns.
-func (r *reacted) appendFor(b []byte, g getter, reader core.ID) ([]byte, error) {
+func (r *reacted) appendFor(b []byte, g getter, reader engine.ID) ([]byte, error) {
 	mine := *r.message
 	mine.Reactions = slices.Clone(mine.Reactions)
 	if err := setMine(g, &mine, reader); err != nil {
@@ -244,7 +244,7 @@ func (r *reacted) appendFor(b []byte, g getter, reader core.ID) ([]byte, error) 
 
 // reactorsOf returns all users who have reacted to the messages, or false if there are too
 // many to list.
-func reactorsOf(list []cachedMessage) ([]core.ID, bool) {
+func reactorsOf(list []cachedMessage) ([]engine.ID, bool) {
 	var all reactors
 	for _, m := range list {
 		if m.reacted != nil && (m.reacted.many || !all.add(m.reacted.by)) {

@@ -1,10 +1,10 @@
 package storage
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
-type engineParts = core.Parts
+type engineParts = engine.Parts
 
-// partCache implements core.PartCache.
+// partCache implements engine.PartCache.
 type partCache struct {
 	*cache
 	store *Store
@@ -12,11 +12,11 @@ type partCache struct {
 
 // markedPart is the value of an entry with any number of tags.
 type markedPart struct {
-	marks core.Marks
+	marks engine.Marks
 	value any
 }
 
-// Part implements core.PartCache.
+// Part implements engine.PartCache.
 func (c *cache) Part(key []byte) any {
 	e := c.getPage(key)
 	if p, ok := e.value.(*markedPart); ok && !c.bypasses(p.marks) && c.fresh(p.marks) {
@@ -27,20 +27,20 @@ func (c *cache) Part(key []byte) any {
 	return nil
 }
 
-// SetPart implements core.PartCache.
-func (c *cache) SetPart(key []byte, value any, size int, marks core.Marks) {
+// SetPart implements engine.PartCache.
+func (c *cache) SetPart(key []byte, value any, size int, marks engine.Marks) {
 	const markBytes = 16
 	c.setPage(key, &entry{value: &markedPart{marks, value}}, int64(entryCost+size+cap(marks)*markBytes))
 }
 
-// Wait implements core.PartCache.
+// Wait implements engine.PartCache.
 func (c partCache) Wait() {
 	c.entries.Wait()
 	c.pages.Wait()
 }
 
-// EncodePage implements core.PartCache.
-func (c partCache) EncodePage(room core.ID, p core.Page) (core.SharedPage, error) {
+// EncodePage implements engine.PartCache.
+func (c partCache) EncodePage(room engine.ID, p engine.Page) (engine.SharedPage, error) {
 	scan := reactorScan{s: c.store, room: room, left: reactorSteps}
 	messages := make([]cachedMessage, len(p.Items))
 	for i := range p.Items {

@@ -3,18 +3,18 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // aboutRecordTypes names the cache entry of the types of records that a user or room has. Its tag is AboutRecords.
 // Opening a room or the page asks for many that most owners lack, such as pins, bans and preferences.
-const aboutRecordTypes core.SubjectKind = 'Y'
+const aboutRecordTypes engine.SubjectKind = 'Y'
 
 // maxRecordTypes bounds that list. Its owner may have any type after the last one.
 const maxRecordTypes = 16
 
 // lacksRecords reports whether an owner is known to have no record of a type.
-func (s *Store) lacksRecords(owner core.ID, typ string) bool {
+func (s *Store) lacksRecords(owner engine.ID, typ string) bool {
 	if owner.IsZero() {
 		return false
 	}
@@ -22,7 +22,7 @@ func (s *Store) lacksRecords(owner core.ID, typ string) bool {
 		at, found := slices.BinarySearch(types, typ)
 		return !found && at < maxRecordTypes
 	}
-	key, tag := core.About(aboutRecordTypes, owner, core.ID{}), recordsTag(owner)
+	key, tag := engine.About(aboutRecordTypes, owner, engine.ID{}), recordsTag(owner)
 	e, fresh := s.cache.find(&key)
 	if types, ok := e.value.([]string); ok && (fresh || !lacks(types)) { // false is safe, so writes to a type cause no new list
 		return lacks(types)
@@ -31,7 +31,7 @@ func (s *Store) lacksRecords(owner core.ID, typ string) bool {
 	return err == nil && lacks(types) // the caller's own read reports damage
 }
 
-func (s *Store) recordTypes(owner core.ID) (types []string, err error) {
+func (s *Store) recordTypes(owner engine.ID) (types []string, err error) {
 	it, err := s.within(textKey(kindRecord, "\x03", owner), textKey(kindRecord, "\xff", owner))
 	if err != nil {
 		return nil, err

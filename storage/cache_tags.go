@@ -3,7 +3,7 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The tags of each answer; package engine calls a tag a Subject. A commit invalidates a tag
@@ -25,42 +25,42 @@ import (
 //	AboutKeyOf      NodeKey
 //	AboutUserName, AboutRoomName    UserNamed, RoomNamed, RoomsEverNamed
 
-var publicTag = core.About(core.AboutPublic, core.ID{}, core.ID{})
+var publicTag = engine.About(engine.AboutPublic, engine.ID{}, engine.ID{})
 
-func nameTag(space byte, shown string) core.Subject {
+func nameTag(space byte, shown string) engine.Subject {
 	if space == spaceUser {
-		return core.AboutUserName(shown)
+		return engine.AboutUserName(shown)
 	}
-	return core.AboutRoomName(shown)
+	return engine.AboutRoomName(shown)
 }
 
 // invalidate makes answers with a tag stale at Commit.
-func (t *Tx) invalidate(about core.Subject) { t.invalidated[t.s.cache.shard(&about)] = struct{}{} }
+func (t *Tx) invalidate(about engine.Subject) { t.invalidated[t.s.cache.shard(&about)] = struct{}{} }
 
 // unchanged reports whether the store's answers with a tag are valid inside the batch too.
-func (t *Tx) unchanged(about core.Subject) bool {
+func (t *Tx) unchanged(about engine.Subject) bool {
 	_, dirty := t.invalidated[t.s.cache.shard(&about)]
 	return !dirty && !t.invalidatedAll
 }
 
 // invalidatePosted invalidates the tags that a new message changes.
-func (t *Tx) invalidatePosted(e *core.Event) {
-	t.invalidate(core.About(core.AboutContent, e.Room, core.ID{}))
+func (t *Tx) invalidatePosted(e *engine.Event) {
+	t.invalidate(engine.About(engine.AboutContent, e.Room, engine.ID{}))
 	if !t.atEnd(e) {
 		t.invalidateMessages(e.Room)
 	}
 }
 
 // invalidateMessages invalidates the tags that any other change to a room's messages changes.
-func (t *Tx) invalidateMessages(room core.ID) { t.invalidateMessage(room, core.ID{}) }
+func (t *Tx) invalidateMessages(room engine.ID) { t.invalidateMessage(room, engine.ID{}) }
 
 // invalidateMessage is invalidateMessages for a change to the content, reactions or thread of one message.
-func (t *Tx) invalidateMessage(room, id core.ID) {
-	about := core.About(core.AboutAmended, room, core.ID{})
-	t.invalidate(core.About(core.AboutContent, room, core.ID{}))
+func (t *Tx) invalidateMessage(room, id engine.ID) {
+	about := engine.About(engine.AboutAmended, room, engine.ID{})
+	t.invalidate(engine.About(engine.AboutContent, room, engine.ID{}))
 	t.invalidate(about)
 	if t.amended == nil {
-		t.amended = map[uint32][]core.ID{}
+		t.amended = map[uint32][]engine.ID{}
 	}
 	shard := t.s.cache.shard(&about)
 	if list := t.amended[shard]; len(list) <= maxChanges && !slices.Contains(list, id) {
@@ -85,7 +85,7 @@ const maxInvalidatedMembers = 1000
 // or deleted. For more than maxInvalidatedMembers it invalidates the whole cache: that is one
 // short loop, while the members of a large room would hold up everybody's posts. Members that
 // this batch has changed are invalidated already.
-func (t *Tx) invalidateMembers(room core.ID) error {
+func (t *Tx) invalidateMembers(room engine.ID) error {
 	v, err := t.get(idKey(kindMembers, room))
 	if err != nil {
 		return err
@@ -98,8 +98,8 @@ func (t *Tx) invalidateMembers(room core.ID) error {
 		t.invalidatedAll = true
 		return nil
 	}
-	return t.s.memberships(kindRoomMember, room, core.ID{}, func(m core.Membership) (bool, error) {
-		t.invalidate(core.About(core.AboutRoomsOf, m.Room, core.ID{}))
+	return t.s.memberships(kindRoomMember, room, engine.ID{}, func(m engine.Membership) (bool, error) {
+		t.invalidate(engine.About(engine.AboutRoomsOf, m.Room, engine.ID{}))
 		return true, nil
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // writer appends events of one origin to a store, a batch each.
@@ -240,7 +239,7 @@ func TestOnlyMarkedRecordTypesRaiseVersions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.close()
-	s, tag := &Store{cache: c}, core.AboutRecordType(engine.ID{1}, "any.type")
+	s, tag := &Store{cache: c}, engine.AboutRecordType(engine.ID{1}, "any.type")
 	tx := &Tx{s: s, invalidated: map[uint32]struct{}{}}
 	tx.invalidateRecords(engine.ID{1}, "any.type")
 	neighbour := c.mark(&tag)

@@ -1,12 +1,12 @@
 package storage
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // aboutTail names the cache entry of a roomTail. Its tag is AboutContent.
-const aboutTail core.SubjectKind = 't'
+const aboutTail engine.SubjectKind = 't'
 
 // tailMessages bounds a roomTail. It is below engine.UnreadLimit, so counts from a tail need no limit.
 const tailMessages = 50
@@ -15,20 +15,20 @@ const tailMessages = 50
 // for each would need a scan and a cache entry of its own. It reaches back to the oldest marker that has
 // been asked for, and is immutable.
 type roomTail struct {
-	after, last core.ID       // it covers the messages after the first, through the second
+	after, last engine.ID     // it covers the messages after the first, through the second
 	full        bool          // it cannot reach further back
 	messages    []tailMessage // those that may count, newest first
 }
 
 type tailMessage struct {
-	id, author core.ID
-	targets    []core.ID
+	id, author engine.ID
+	targets    []engine.ID
 	quiet      bool // it counts only for its targets
 }
 
 // tail returns a tail that reaches back to the marker, or is full.
-func (s *Store) tail(room, marker core.ID) (*roomTail, error) {
-	key := core.About(aboutTail, room, core.ID{})
+func (s *Store) tail(room, marker engine.ID) (*roomTail, error) {
+	key := engine.About(aboutTail, room, engine.ID{})
 	if e, ok := s.cache.find(&key); ok {
 		if t, ok := e.value.(*roomTail); ok && (t.full || t.after.Compare(marker) <= 0) {
 			s.cache.hits.Add(1)
@@ -36,15 +36,15 @@ func (s *Store) tail(room, marker core.ID) (*roomTail, error) {
 		}
 	}
 	s.cache.misses.Add(1)
-	mark := s.Mark(core.About(core.AboutContent, room, core.ID{}))
+	mark := s.Mark(engine.About(engine.AboutContent, room, engine.ID{}))
 	t, err := s.readTail(room, marker)
 	if err == nil {
-		s.cache.set(&entry{key: key, deps: [2]core.Mark{mark, mark}, value: t}, entryCost+t.cost())
+		s.cache.set(&entry{key: key, deps: [2]engine.Mark{mark, mark}, value: t}, entryCost+t.cost())
 	}
 	return t, err
 }
 
-func (s *Store) readTail(room, marker core.ID) (*roomTail, error) {
+func (s *Store) readTail(room, marker engine.ID) (*roomTail, error) {
 	lines, err := s.timelineAfter(room, marker, false)
 	if err != nil {
 		return nil, err
@@ -89,19 +89,19 @@ func (t *roomTail) cost() int64 {
 }
 
 // covers reports whether the tail has all messages after a marker, and at least one.
-func (t *roomTail) covers(marker core.ID) bool {
+func (t *roomTail) covers(marker engine.ID) bool {
 	return t.after.Compare(marker) <= 0 && marker.Compare(t.last) < 0
 }
 
 // unread returns what Store.UnreadAfter would, for a marker that the tail covers.
-func (t *roomTail) unread(user, marker core.ID, blocked blockSet) core.Unread {
-	u := core.Unread{LastRead: marker, Through: t.last}
+func (t *roomTail) unread(user, marker engine.ID, blocked blockSet) engine.Unread {
+	u := engine.Unread{LastRead: marker, Through: t.last}
 	for _, m := range t.messages {
 		switch {
 		case m.id.Compare(marker) <= 0:
 			return u
 		case m.author == user || blocked.has(m.author):
-		case core.HasID(m.targets, user) || core.HasID(m.targets, core.ID{}):
+		case engine.HasID(m.targets, user) || engine.HasID(m.targets, engine.ID{}):
 			u.Messages++
 			u.Mentions++
 		case !m.quiet:

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // CheckOptions configure a check.
@@ -135,7 +135,7 @@ func (s *Store) runCheck(ctx context.Context, o CheckOptions) (r CheckReport, er
 	err = c.run()
 	other := false
 	if pos, err := readPosition(snap); err == nil { // the check has reported read errors
-		other, _ = otherVersionWrote(snap, pos.Behind(core.Position{}))
+		other, _ = otherVersionWrote(snap, pos.Behind(engine.Position{}))
 	}
 	err = errors.Join(err, c.scratch.close(), snap.Close())
 	r = c.report()

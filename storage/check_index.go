@@ -1,7 +1,7 @@
 package storage
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // checkIndexes reads the indexes that are derived from posts.
@@ -64,14 +64,14 @@ func ordered(claims []idPair) bool {
 }
 
 // repeats returns the messages that their claims hide.
-func repeats(claims []idPair) (out []core.MessageRef) {
+func repeats(claims []idPair) (out []engine.MessageRef) {
 	seen := shown(claims)
 	for _, c := range claims {
 		if len(seen) > 0 && seen[0] == c {
 			seen = seen[1:]
 			continue
 		}
-		out = append(out, core.MessageRef{Room: c.b, Message: c.a})
+		out = append(out, engine.MessageRef{Room: c.b, Message: c.a})
 	}
 	return out
 }

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // checkLog checks the log (I2) and the positions, and derives the views of all events other
 // than posts in the scratch store.
 func (c *checkRun) checkLog() error {
-	l := &logCheck{c: c, last: map[core.Origin]mark{}, derive: newDeriver(c)}
+	l := &logCheck{c: c, last: map[engine.Origin]mark{}, derive: newDeriver(c)}
 	whole, err := c.each("log", []byte{kindLog}, l.add)
 	if c.logRead = whole; err == nil {
 		err = l.derive.send()
@@ -29,10 +29,10 @@ func (c *checkRun) checkLog() error {
 // log.
 type deriver struct {
 	c     *checkRun
-	lists chan []*core.Event
+	lists chan []*engine.Event
 	over  chan struct{}
 	err   error // the goroutine's, until over
-	list  []*core.Event
+	list  []*engine.Event
 	bytes int
 }
 
@@ -44,7 +44,7 @@ const (
 )
 
 func newDeriver(c *checkRun) *deriver {
-	d := &deriver{c: c, lists: make(chan []*core.Event, derivedLists), over: make(chan struct{})}
+	d := &deriver{c: c, lists: make(chan []*engine.Event, derivedLists), over: make(chan struct{})}
 	go d.run()
 	return d
 }
@@ -54,7 +54,7 @@ func (d *deriver) run() {
 	for list := range d.lists {
 		for _, e := range list {
 			if d.err == nil {
-				d.err = d.c.scratch.do(e, func(t *Tx, e *core.Event) { t.note(t.views(e)) })
+				d.err = d.c.scratch.do(e, func(t *Tx, e *engine.Event) { t.note(t.views(e)) })
 			}
 		}
 		if d.err != nil {
@@ -66,7 +66,7 @@ func (d *deriver) run() {
 	}
 }
 
-func (d *deriver) add(e *core.Event) error {
+func (d *deriver) add(e *engine.Event) error {
 	d.list, d.bytes = append(d.list, e), d.bytes+len(e.Data)
 	if len(d.list) < derivedCount && d.bytes < derivedBytes {
 		return nil
@@ -94,7 +94,7 @@ func (d *deriver) close() error {
 // logCheck checks the logs of all origins, one after the other.
 type logCheck struct {
 	c      *checkRun
-	last   map[core.Origin]mark
+	last   map[engine.Origin]mark
 	derive *deriver
 	buf    []byte
 }
@@ -131,13 +131,13 @@ func (l *logCheck) add(raw, value []byte) error {
 }
 
 // follow records the message that an entry points to, or derives the entry's views.
-func (l *logCheck) follow(k *key, head *core.LogEntry, e *core.Event) error {
+func (l *logCheck) follow(k *key, head *engine.LogEntry, e *engine.Event) error {
 	if e == nil {
-		l.buf = appendPointerEntry(l.buf[:0], head.Room, core.MakeID(head.Stamp, k.origin), k.seq)
+		l.buf = appendPointerEntry(l.buf[:0], head.Room, engine.MakeID(head.Stamp, k.origin), k.seq)
 		l.c.pointers.expected.add(l.buf)
 		return nil
 	}
-	if e.Kind == core.KindLost {
+	if e.Kind == engine.KindLost {
 		l.c.lost++
 	}
 	l.c.decode(e)
@@ -147,7 +147,7 @@ func (l *logCheck) follow(k *key, head *core.LogEntry, e *core.Event) error {
 // decode sets an event's payload. It stays nil if the kind is unknown, or if the content does
 // not match the kind: then the node that accepted the event ran a version that did not know
 // the kind.
-func (c *checkRun) decode(e *core.Event) {
+func (c *checkRun) decode(e *engine.Event) {
 	e.Data = append([]byte(nil), e.Data...)
 	if c.s.DecodePayload(e) != nil {
 		e.Payload = nil
@@ -160,13 +160,13 @@ var (
 )
 
 // readEntry parses a log entry and checks it against its key.
-func readEntry(k *key, value []byte) (head core.LogEntry, e *core.Event, err error) {
+func readEntry(k *key, value []byte) (head engine.LogEntry, e *engine.Event, err error) {
 	head, e, err = parseEntry(value)
 	switch {
 	case err != nil:
-	case e == nil && head.Kind != core.KindPosted:
+	case e == nil && head.Kind != engine.KindPosted:
 		err = fmt.Errorf("%w: it points to a message, and is of kind %d", errRecord, head.Kind)
-	case e != nil && head.Kind == core.KindPosted:
+	case e != nil && head.Kind == engine.KindPosted:
 		err = fmt.Errorf("%w: a post that is not a pointer", errRecord)
 	case e != nil && (e.Origin != k.origin || e.Seq != k.seq):
 		err = fmt.Errorf("%w: %s/%d", errEntry, e.Origin, e.Seq)
@@ -174,14 +174,14 @@ func readEntry(k *key, value []byte) (head core.LogEntry, e *core.Event, err err
 	return head, e, err
 }
 
-func appendPointerEntry(dst []byte, room, id core.ID, seq uint64) []byte {
+func appendPointerEntry(dst []byte, room, id engine.ID, seq uint64) []byte {
 	dst = append(append(dst, room[:]...), id[:]...)
 	return binary.BigEndian.AppendUint64(dst, seq)
 }
 
 // checkPositions compares the end of each log with the stored position.
 func (c *checkRun) checkPositions(l *logCheck) error {
-	said := map[core.Origin]bool{}
+	said := map[engine.Origin]bool{}
 	whole, err := c.each("log", []byte{kindPosition}, func(raw, v []byte) error {
 		k, err := parseKey(raw)
 		if err != nil {
@@ -223,9 +223,9 @@ func (c *checkRun) checkPosition(k *key, v []byte, last mark) {
 
 // logGap is a range of consecutive events that are missing.
 type logGap struct {
-	origin        core.Origin
+	origin        engine.Origin
 	first, last   uint64
-	before, after core.Stamp // of its neighbours; 0: there is none
+	before, after engine.Stamp // of its neighbours; 0: there is none
 }
 
 // gapList lists up to maxGaps gaps, and counts the rest.
@@ -247,7 +247,7 @@ func (g *gapList) add(gap logGap) {
 // settleGaps reports the gaps. A gap can be repaired if all its events are posts whose
 // messages are still there, each with its sequence number: then the pointers can be made
 // again.
-func (c *checkRun) settleGaps(unlogged map[eventRef]core.Stamp) {
+func (c *checkRun) settleGaps(unlogged map[eventRef]engine.Stamp) {
 	for _, g := range c.gaps.list {
 		k := key{kind: kindLog, origin: g.origin, seq: g.first}
 		what := "the event is missing"
@@ -267,11 +267,11 @@ func (c *checkRun) settleGaps(unlogged map[eventRef]core.Stamp) {
 
 // eventRef names an event.
 type eventRef struct {
-	origin core.Origin
+	origin engine.Origin
 	seq    uint64
 }
 
-func (g *logGap) covered(unlogged map[eventRef]core.Stamp) bool {
+func (g *logGap) covered(unlogged map[eventRef]engine.Stamp) bool {
 	if g.last-g.first >= uint64(len(unlogged)) {
 		return false
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // lookUpDifferences finds the entries that explain why two sets differ: it looks up each entry of
@@ -16,7 +16,7 @@ func (c *checkRun) lookUpDifferences() error {
 		c.settleGaps(nil)
 		return nil
 	}
-	unlogged := map[eventRef]core.Stamp{}
+	unlogged := map[eventRef]engine.Stamp{}
 	if c.logRead && c.pointers.differs() {
 		if err := c.lookUpPointers(unlogged); err != nil {
 			return err
@@ -42,7 +42,7 @@ func (c *checkRun) lookUpDifferences() error {
 func (c *checkRun) get(k []byte) ([]byte, error) { return getOf(c.at, k) }
 
 // message implements getter.
-func (c *checkRun) message(room, id core.ID) (*message, error) {
+func (c *checkRun) message(room, id engine.ID) (*message, error) {
 	m := &message{room: room, id: id}
 	for sub := byte(subPost); sub <= subLast; sub++ {
 		v, err := c.get(messageKey(room, id, sub))
@@ -89,13 +89,13 @@ func (c *checkRun) posts(fn func(m *message) error) error {
 // with.
 const maxUnlogged = 1 << 20
 
-func (c *checkRun) lookUpPointers(unlogged map[eventRef]core.Stamp) error {
+func (c *checkRun) lookUpPointers(unlogged map[eventRef]engine.Stamp) error {
 	err := c.keysOf(kindLog, func(k *key, v []byte) error {
 		head, e, err := readEntry(k, v)
 		if err != nil || e != nil {
 			return nil
 		}
-		to := messageKey(head.Room, core.MakeID(head.Stamp, k.origin), subPost)
+		to := messageKey(head.Room, engine.MakeID(head.Stamp, k.origin), subPost)
 		post, err := c.get(to)
 		if err != nil {
 			return err
@@ -122,7 +122,7 @@ func (c *checkRun) lookUpPointers(unlogged map[eventRef]core.Stamp) error {
 	})
 }
 
-func (c *checkRun) lookUpUnlogged(k *key, seq uint64, unlogged map[eventRef]core.Stamp) error {
+func (c *checkRun) lookUpUnlogged(k *key, seq uint64, unlogged map[eventRef]engine.Stamp) error {
 	id := k.ids[1]
 	entry, err := c.get(logKey(id.Origin(), seq))
 	if err != nil {
@@ -139,8 +139,8 @@ func (c *checkRun) lookUpUnlogged(k *key, seq uint64, unlogged map[eventRef]core
 }
 
 // pointerTo returns the log entry of a post.
-func pointerTo(room, id core.ID) []byte {
-	return appendPointer(nil, &core.Event{Kind: core.KindPosted, Stamp: id.Stamp(), Room: room})
+func pointerTo(room, id engine.ID) []byte {
+	return appendPointer(nil, &engine.Event{Kind: engine.KindPosted, Stamp: id.Stamp(), Room: room})
 }
 
 func (c *checkRun) lookUpNonces() error {
@@ -213,7 +213,7 @@ func (c *checkRun) lookUpHidden() error {
 		if k.sub != subHidden {
 			return nil
 		}
-		ref := core.MessageRef{Room: k.ids[0], Message: k.ids[1]}
+		ref := engine.MessageRef{Room: k.ids[0], Message: k.ids[1]}
 		m, err := c.message(ref.Room, ref.Message)
 		if err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // keyComparison compares the keys of one reader with those of another, which arrive in the same
@@ -68,7 +68,7 @@ type messageCheck struct {
 	c              *checkRun
 	messageEntries messageEntries
 	m              message
-	post           core.Posted
+	post           engine.Posted
 	seq            uint64
 	bad            bool // the post cannot be read
 	begun          bool
@@ -160,7 +160,7 @@ func (c *checkRun) shares() (list []share) {
 }
 
 // cuts returns the messages that tables begin with, in order.
-func (c *checkRun) cuts() (list []core.MessageRef) {
+func (c *checkRun) cuts() (list []engine.MessageRef) {
 	levels, err := c.s.db.SSTables()
 	if err != nil {
 		return nil // read everything as one share
@@ -168,11 +168,11 @@ func (c *checkRun) cuts() (list []core.MessageRef) {
 	for _, level := range levels {
 		for i := range level {
 			if k, err := parseKey(level[i].Smallest.UserKey); err == nil && k.kind == kindMessage {
-				list = append(list, core.MessageRef{Room: k.ids[0], Message: k.ids[1]})
+				list = append(list, engine.MessageRef{Room: k.ids[0], Message: k.ids[1]})
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b core.MessageRef) int {
+	slices.SortFunc(list, func(a, b engine.MessageRef) int {
 		return cmp.Or(a.Room.Compare(b.Room), a.Message.Compare(b.Message))
 	})
 	return list
@@ -237,7 +237,7 @@ func (p *messageCheck) add(raw, value []byte) error {
 		p.c.found.malformed(raw)
 		return nil
 	}
-	room, id, sub := core.ID(raw[1:1+idSize]), messageID(raw), raw[len(raw)-2]
+	room, id, sub := engine.ID(raw[1:1+idSize]), messageID(raw), raw[len(raw)-2]
 	if !p.begun || p.m.id != id || p.m.room != room {
 		if p.begun {
 			p.finish()
@@ -268,7 +268,7 @@ func (p *messageCheck) part(sub byte, raw, value []byte) {
 	default:
 		p.parts.match(raw, value)
 		if sub == subDeleted {
-			p.m.deleted = core.ID{1} // any non-zero ID: only whether there is a deletion matters
+			p.m.deleted = engine.ID{1} // any non-zero ID: only whether there is a deletion matters
 		}
 	}
 }
@@ -281,7 +281,7 @@ func (p *messageCheck) readPost(raw, value []byte) {
 	if err == nil {
 		p.buf = appendPointerEntry(p.buf[:0], p.m.room, p.m.id, p.seq)
 		p.messageEntries.pointers.add(p.buf)
-		p.post = core.Posted{}
+		p.post = engine.Posted{}
 		err = decodeRecord(data, &p.post)
 	}
 	p.m.posted = &p.post
@@ -339,11 +339,11 @@ func (p *messageCheck) dueUpTo(m *message) {
 	}
 }
 
-func appendRef(dst []byte, room, id core.ID) []byte {
+func appendRef(dst []byte, room, id engine.ID) []byte {
 	return append(append(dst, room[:]...), id[:]...)
 }
 
-func appendNonceEntry(dst []byte, user core.ID, nonce string, id, room core.ID) []byte {
+func appendNonceEntry(dst []byte, user engine.ID, nonce string, id, room engine.ID) []byte {
 	dst = binary.AppendUvarint(append(dst, user[:]...), uint64(len(nonce)))
 	dst = append(dst, nonce...)
 	return appendRef(dst, room, id)

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -16,7 +16,7 @@ func (c *checkRun) checkSearch() error {
 		return nil
 	}
 	var docs entrySets
-	expired := map[core.ID]core.Stamp{}
+	expired := map[engine.ID]engine.Stamp{}
 	err := scanOf(c.at, []byte{kindExpiry}, func(k key, v []byte) error {
 		before, err := parseID(v)
 		expired[k.ids[0]] = before.Stamp()
@@ -26,8 +26,8 @@ func (c *checkRun) checkSearch() error {
 		return c.unreadable([]byte{kindExpiry}, nil, err)
 	}
 	// The index keeps expired messages until the next erasure.
-	into := func(f *fingerprint) func(core.ID, core.Stamp) {
-		return func(room core.ID, stamp core.Stamp) {
+	into := func(f *fingerprint) func(engine.ID, engine.Stamp) {
+		return func(room engine.ID, stamp engine.Stamp) {
 			if stamp > expired[room] {
 				f.addDocument(room, stamp)
 			}
@@ -52,11 +52,11 @@ func (c *checkRun) checkSearch() error {
 	return nil
 }
 
-func (f *fingerprint) addDocument(room core.ID, stamp core.Stamp) {
+func (f *fingerprint) addDocument(room engine.ID, stamp engine.Stamp) {
 	f.add(binary.BigEndian.AppendUint64(append(make([]byte, 0, idSize+8), room[:]...), uint64(stamp)))
 }
 
-func (c *checkRun) indexedDocuments(segments []*search.Segment, add func(core.ID, core.Stamp)) error {
+func (c *checkRun) indexedDocuments(segments []*search.Segment, add func(engine.ID, engine.Stamp)) error {
 	it, err := iterOf(c.at, searchPrefix)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func (c *checkRun) indexedDocuments(segments []*search.Segment, add func(core.ID
 	return done(it, nil)
 }
 
-func (c *checkRun) loggedDocuments(at core.Position, add func(core.ID, core.Stamp)) error {
+func (c *checkRun) loggedDocuments(at engine.Position, add func(engine.ID, engine.Stamp)) error {
 	for origin, last := range at.All() {
 		log, err := span{logKey(origin, 1), logKey(origin, last+1)}.iter(c.at)
 		if err != nil {
@@ -84,7 +84,7 @@ func (c *checkRun) loggedDocuments(at core.Position, add func(core.ID, core.Stam
 			if err != nil {
 				return done(log, err)
 			}
-			if head.Kind == core.KindPosted {
+			if head.Kind == engine.KindPosted {
 				add(head.Room, head.Stamp)
 			} else if edit := editOf(e); edit != nil {
 				add(e.Room, edit.Message.Stamp())

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // fromPosts are the kinds that other passes check. All others, including kinds that are added
@@ -61,8 +61,8 @@ func (c *checkRun) checkKind(kind byte) error {
 // last of its events.
 func (c *checkRun) isExpiredThreadMarker(raw []byte) bool {
 	p, _, err := parseRecordKey(raw)
-	thread, ok := core.ParseThreadKey(p.Key)
-	if err != nil || !ok || p.Type != core.RecordThreadRead {
+	thread, ok := engine.ParseThreadKey(p.Key)
+	if err != nil || !ok || p.Type != engine.RecordThreadRead {
 		return false
 	}
 	before, err := parseExpiry(getOf(c.at, idKey(kindExpiry, thread.Room)))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Payloads and records are CBOR (RFC 8949) in its core deterministic encoding:
@@ -42,7 +42,7 @@ func (s *Store) EncodePayload(payload any) ([]byte, error) {
 }
 
 // DecodePayload implements engine.Store.
-func (s *Store) DecodePayload(e *core.Event) error {
+func (s *Store) DecodePayload(e *engine.Event) error {
 	if !s.knows(e.Kind) {
 		e.Payload = nil
 		return nil
@@ -50,17 +50,17 @@ func (s *Store) DecodePayload(e *core.Event) error {
 	return decodePayload(e)
 }
 
-func decodePayload(e *core.Event) error {
-	p := core.NewPayload(e.Kind)
+func decodePayload(e *engine.Event) error {
+	p := engine.NewPayload(e.Kind)
 	if p == nil {
 		e.Payload = nil
 		return nil
 	}
 	if err := decMode.Unmarshal(e.Data, p); err != nil {
-		return &core.Error{
-			Code:    core.CodeInvalidField,
+		return &engine.Error{
+			Code:    engine.CodeInvalidField,
 			Message: fmt.Sprintf("the content of event %s/%d (kind %d) cannot be read", e.Origin, e.Seq, e.Kind),
-			Fields:  []core.FieldError{{Field: "data", Code: "malformed"}},
+			Fields:  []engine.FieldError{{Field: "data", Code: "malformed"}},
 			Err:     err,
 		}
 	}
@@ -82,12 +82,12 @@ func decodeRecord(b []byte, v any) error {
 // register is one last-writer-wins field: the event that set it, and the value.
 type register[T any] struct {
 	_       struct{} `cbor:",toarray"`
-	Version core.ID
+	Version engine.ID
 	Value   T
 }
 
 // set sets the value if the version is later.
-func (r *register[T]) set(version core.ID, v T) bool {
+func (r *register[T]) set(version engine.ID, v T) bool {
 	if version.Compare(r.Version) <= 0 {
 		return false
 	}
@@ -96,7 +96,7 @@ func (r *register[T]) set(version core.ID, v T) bool {
 }
 
 // setPtr does the same for a pointer, and nothing if it is nil.
-func (r *register[T]) setPtr(version core.ID, v *T) {
+func (r *register[T]) setPtr(version engine.ID, v *T) {
 	if v != nil {
 		r.set(version, *v)
 	}
@@ -106,7 +106,7 @@ func (r *register[T]) setPtr(version core.ID, v *T) {
 // leaves the encoded bytes unchanged, which an empty register would not.
 
 // with is set for such a pointer. It returns the new pointer.
-func (r *register[T]) with(version core.ID, v T) *register[T] {
+func (r *register[T]) with(version engine.ID, v T) *register[T] {
 	if r == nil {
 		r = new(register[T])
 	}
@@ -122,7 +122,7 @@ func (r *register[T]) get() (v T) {
 	return v
 }
 
-func minID(a, b core.ID) core.ID {
+func minID(a, b engine.ID) engine.ID {
 	if a.IsZero() || (!b.IsZero() && b.Compare(a) < 0) {
 		return b
 	}
@@ -130,7 +130,7 @@ func minID(a, b core.ID) core.ID {
 }
 
 // idPair is an entry in a list of claims.
-type idPair struct{ a, b core.ID }
+type idPair struct{ a, b engine.ID }
 
 func appendPairs(dst []byte, list []idPair) []byte {
 	for i := range list {
@@ -146,7 +146,7 @@ func parsePairs(b []byte) ([]idPair, error) {
 	list := make([]idPair, len(b)/(2*idSize))
 	for i := range list {
 		e := b[i*2*idSize:]
-		list[i] = idPair{core.ID(e[:idSize]), core.ID(e[idSize : 2*idSize])}
+		list[i] = idPair{engine.ID(e[:idSize]), engine.ID(e[idSize : 2*idSize])}
 	}
 	return list, nil
 }
@@ -159,18 +159,18 @@ func comparePair(x, y idPair) int {
 }
 
 // versioned splits a value that begins with the version of its last writer.
-func versioned(b []byte) (version core.ID, rest []byte, err error) {
+func versioned(b []byte) (version engine.ID, rest []byte, err error) {
 	if len(b) < idSize {
-		return core.ID{}, nil, errRecord
+		return engine.ID{}, nil, errRecord
 	}
-	return core.ID(b[:idSize]), b[idSize:], nil
+	return engine.ID(b[:idSize]), b[idSize:], nil
 }
 
-func parseID(b []byte) (core.ID, error) {
+func parseID(b []byte) (engine.ID, error) {
 	if len(b) != idSize {
-		return core.ID{}, errRecord
+		return engine.ID{}, errRecord
 	}
-	return core.ID(b), nil
+	return engine.ID(b), nil
 }
 
 func parseCount(b []byte) (int, error) {

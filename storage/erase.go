@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Erased is the result of an erasure.
@@ -24,7 +24,7 @@ const localErased = "erased"
 // Erase removes what no view shows any more from the disk, for the events up to an order, which is an
 // ID: see "Erasure" in the package comment. The store serves meanwhile, and Erase leaves it most of the
 // time. If tell is not nil, it is called from time to time with the progress.
-func (s *Store) Erase(ctx context.Context, order core.ID, tell func(CheckProgress)) (Erased, error) {
+func (s *Store) Erase(ctx context.Context, order engine.ID, tell func(CheckProgress)) (Erased, error) {
 	ctx, end, err := s.work.begin(ctx)
 	if err != nil {
 		return Erased{}, err
@@ -44,12 +44,12 @@ func (s *Store) Erase(ctx context.Context, order core.ID, tell func(CheckProgres
 
 // HasErased reports whether Erase has finished for an order or a later one, and no event that the order
 // covers has arrived since.
-func (s *Store) HasErased(order core.ID) (bool, error) {
+func (s *Store) HasErased(order engine.ID) (bool, error) {
 	v, err := s.get(localKey(localErased))
-	if err != nil || len(v) < idSize || core.ID(v).Compare(order) < 0 {
+	if err != nil || len(v) < idSize || engine.ID(v).Compare(order) < 0 {
 		return false, err
 	}
-	at, err := core.ParsePosition(string(v[idSize:]))
+	at, err := engine.ParsePosition(string(v[idSize:]))
 	if err != nil {
 		return false, nil //nolint:nilerr // the next erasure writes it again
 	}
@@ -70,7 +70,7 @@ type eraser struct {
 	Erased
 	s         *Store
 	ctx       context.Context
-	order     core.ID
+	order     engine.ID
 	progress  progress
 	installed uint64                    // Store.installed at the start
 	reports   map[reportKey]loggedEvent // the newest event so far of each record of engine.RecordErasure
@@ -81,7 +81,7 @@ type eraser struct {
 
 func (x *eraser) run() error {
 	s := x.s
-	var at core.Position
+	var at engine.Position
 	x.installed, x.reports = s.installed.Load(), map[reportKey]loggedEvent{}
 	if s.unrepaired.Load() {
 		return errors.New("the store is damaged, so its views cannot tell what is obsolete: run klatch admin check")
@@ -89,7 +89,7 @@ func (x *eraser) run() error {
 	if err := x.write(func(*Tx) (err error) { at, err = readPosition(s.db); return err }); err != nil {
 		return err
 	}
-	x.progress.total = at.Behind(core.Position{})
+	x.progress.total = at.Behind(engine.Position{})
 	passed := uint64(0)
 	for o, last := range at.All() {
 		if err := x.eraseLog(o, last, passed); err != nil {
@@ -163,12 +163,12 @@ const (
 
 // loggedEvent is a log entry. The event is nil for a post.
 type loggedEvent struct {
-	head  core.LogEntry
-	event *core.Event
+	head  engine.LogEntry
+	event *engine.Event
 }
 
 // scanLog calls fn for the entries of an origin up to last, some at a time, until fn returns false.
-func (x *eraser) scanLog(o core.Origin, last uint64, fn func([]loggedEvent) (bool, error)) error {
+func (x *eraser) scanLog(o engine.Origin, last uint64, fn func([]loggedEvent) (bool, error)) error {
 	var list []loggedEvent
 	for next := uint64(1); next <= last; {
 		begun := time.Now()
@@ -211,7 +211,7 @@ func parseLogged(raw, entry []byte) (l loggedEvent, err error) {
 
 // eraseLog blanks and drops the events of one origin. It tries each on a batch that it discards, so
 // that only those with something to erase hold up the committer.
-func (x *eraser) eraseLog(o core.Origin, last, passed uint64) error {
+func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
 	return x.scanLog(o, last, func(list []loggedEvent) (more bool, err error) {
 		x.progress.at("log", passed+list[0].head.Seq-1)
 		n := len(list)
@@ -255,8 +255,8 @@ func (x *eraser) replacedReport(l loggedEvent) (_ loggedEvent, ok bool) {
 	if l.event == nil {
 		return l, true
 	}
-	p, ok := l.event.Payload.(*core.RecordSet)
-	if !ok || !strings.HasPrefix(p.Type, core.RecordErasure) || !l.event.Room.IsZero() || !l.event.User.IsZero() {
+	p, ok := l.event.Payload.(*engine.RecordSet)
+	if !ok || !strings.HasPrefix(p.Type, engine.RecordErasure) || !l.event.Room.IsZero() || !l.event.User.IsZero() {
 		return l, true
 	}
 	k := reportKey{p.Type, p.Key}
@@ -267,7 +267,7 @@ func (x *eraser) replacedReport(l loggedEvent) (_ loggedEvent, ok bool) {
 	return l, ok
 }
 
-func (x *eraser) eraseEntries(o core.Origin, list []loggedEvent) error {
+func (x *eraser) eraseEntries(o engine.Origin, list []loggedEvent) error {
 	var r *erasure
 	err := x.write(func(t *Tx) error {
 		r = newErasure(t)
@@ -283,16 +283,16 @@ func (x *eraser) eraseEntries(o core.Origin, list []loggedEvent) error {
 }
 
 // joinSkips makes one entry of each run of Skipped events. Only an erasure changes these entries.
-func (x *eraser) joinSkips(o core.Origin, last uint64) error {
+func (x *eraser) joinSkips(o engine.Origin, last uint64) error {
 	if x.s.Format() == formatVersion {
 		return nil
 	}
 	var before mark // the last event that is no Skipped
 	var open uint64 // the entry of the run that follows it; 0: none yet
 	return x.scanLog(o, last, func(list []loggedEvent) (bool, error) {
-		runs := map[uint64]*core.Event{} // nil: the entry goes
+		runs := map[uint64]*engine.Event{} // nil: the entry goes
 		for _, l := range list {
-			if l.head.Kind != core.KindSkipped {
+			if l.head.Kind != engine.KindSkipped {
 				before, open = mark{l.head.Seq, l.head.Stamp}, 0
 				continue
 			}

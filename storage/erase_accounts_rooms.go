@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -18,7 +18,7 @@ type textField struct {
 
 // blankTexts blanks the texts that an event has set: all of them, or those that others have replaced.
 // It reports whether a register has changed.
-func (x *erasure) blankTexts(e *core.Event, all bool, changes []fieldChange, fields ...textField) (bool, error) {
+func (x *erasure) blankTexts(e *engine.Event, all bool, changes []fieldChange, fields ...textField) (bool, error) {
 	for _, f := range fields {
 		if f.register != nil && (all || f.register.Version != e.ID()) {
 			changes = append(changes, emptied(f.number))
@@ -32,13 +32,13 @@ func (x *erasure) blankTexts(e *core.Event, all bool, changes []fieldChange, fie
 }
 
 // account blanks names and password hashes. A password stays present: it ends older tokens.
-func (x *erasure) account(e *core.Event) error {
+func (x *erasure) account(e *engine.Event) error {
 	r, err := readUserRecord(x, e.User)
 	if err != nil {
 		return err
 	}
 	fields := []textField{{2, &r.DisplayName}, {3, &r.Password}, {1, &r.Username}}
-	if e.Kind == core.KindUserUpdated {
+	if e.Kind == engine.KindUserUpdated {
 		fields = []textField{{1, &r.DisplayName}, {2, &r.Password}, {4, &r.Username}}
 	}
 	if !r.deleted() {
@@ -52,16 +52,16 @@ func (x *erasure) account(e *core.Event) error {
 
 // roomTexts blanks topics and titles. The names of a deleted room become their hashes, and so does an
 // earlier name that has a lifecycle.ErasedName.
-func (x *erasure) roomTexts(e *core.Event) error {
+func (x *erasure) roomTexts(e *engine.Event) error {
 	r, err := readRoomRecord(x, e.Room)
 	if err != nil {
 		return err
 	}
 	field, name, deleted := textField{2, &r.Topic}, "", !r.Deleted.IsZero()
 	switch p := e.Payload.(type) {
-	case *core.RoomCreated:
+	case *engine.RoomCreated:
 		name = p.Name
-	case *core.RoomUpdated:
+	case *engine.RoomUpdated:
 		if p.Name != nil {
 			name = *p.Name
 		}
@@ -71,13 +71,13 @@ func (x *erasure) roomTexts(e *core.Event) error {
 	var changes []fieldChange
 	marked := false
 	if name != "" && !deleted && r.Name.Version != e.ID() {
-		_, err := x.s.Record(e.Room, core.ID{}, lifecycle.ErasedName.Name, core.ErasedName(name))
+		_, err := x.s.Record(e.Room, engine.ID{}, lifecycle.ErasedName.Name, engine.ErasedName(name))
 		if marked = err == nil; ignoreNotFound(err) != nil {
 			return err
 		}
 	}
 	if deleted && name != "" || marked {
-		name = core.ErasedName(name)
+		name = engine.ErasedName(name)
 		if changes = []fieldChange{{1, name}}; r.Name.Version == e.ID() {
 			r.Name.Value = name
 		}
@@ -90,7 +90,7 @@ func (x *erasure) roomTexts(e *core.Event) error {
 
 // signIn erases a sign-in that has ended, or that another event for its token has replaced. The time of
 // a user's last one is a view.
-func (x *erasure) signIn(e *core.Event, p *core.TokenIssued) error {
+func (x *erasure) signIn(e *engine.Event, p *engine.TokenIssued) error {
 	if stored, err := x.get(idKey(kindSignIn, e.User, p.Token)); err != nil || bytes.Equal(stored, signIn{p.Expires, p.Agent}.encode()) {
 		return err
 	}
@@ -105,7 +105,7 @@ func (x *erasure) signIn(e *core.Event, p *core.TokenIssued) error {
 }
 
 // banReason blanks the reason of a ban that was replaced, or whose account is deleted.
-func (x *erasure) banReason(e *core.Event) error {
+func (x *erasure) banReason(e *engine.Event) error {
 	var ban banRecord
 	k := idKey(kindUserBan, e.User)
 	v, err1 := x.get(k)

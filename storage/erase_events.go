@@ -8,7 +8,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // This file decides what is erased of each event. One rule keeps the views derivable from the log at
@@ -19,22 +19,22 @@ import (
 type erasure struct {
 	*Tx
 	Erased
-	rooms map[core.ID]roomStatus
+	rooms map[engine.ID]roomStatus
 }
 
 type roomStatus struct{ deleted, held bool }
 
 func newErasure(t *Tx) *erasure {
-	return &erasure{Tx: t, rooms: map[core.ID]roomStatus{}}
+	return &erasure{Tx: t, rooms: map[engine.ID]roomStatus{}}
 }
 
-func (x *erasure) status(room core.ID) roomStatus {
+func (x *erasure) status(room engine.ID) roomStatus {
 	st, ok := x.rooms[room]
 	if ok || room.IsZero() {
 		return st
 	}
 	r, err1 := x.s.RoomState(room)
-	_, err2 := x.s.Record(core.ID{}, core.ID{}, core.RecordHold, room.String())
+	_, err2 := x.s.Record(engine.ID{}, engine.ID{}, engine.RecordHold, room.String())
 	x.note(errors.Join(ignoreNotFound(err1), ignoreNotFound(err2)))
 	st = roomStatus{deleted: r.Deleted != 0, held: err2 == nil}
 	x.rooms[room] = st
@@ -42,37 +42,37 @@ func (x *erasure) status(room core.ID) roomStatus {
 }
 
 // entry erases what is obsolete of a log entry, and of the post that it changes.
-func (x *erasure) entry(o core.Origin, l loggedEvent) error {
+func (x *erasure) entry(o engine.Origin, l loggedEvent) error {
 	room, e := x.status(l.head.Room), l.event
 	switch {
 	case room.held || e == nil && !room.deleted:
 		return nil
 	case e == nil:
-		_, err := x.blankPost(l.head.Room, core.MakeID(l.head.Stamp, o), false)
+		_, err := x.blankPost(l.head.Room, engine.MakeID(l.head.Stamp, o), false)
 		return err
 	case x.hasExpired(e.Room, subjectOf(e)):
-		if _, ok := e.Payload.(*core.Edited); ok {
+		if _, ok := e.Payload.(*engine.Edited); ok {
 			x.markStale(o, e.Seq)
 		}
 		return x.drop(e, contentFields[e.Kind]...)
 	}
 	switch p := e.Payload.(type) {
-	case *core.Deleted:
+	case *engine.Deleted:
 		_, err := x.blankPost(e.Room, p.Message, true)
 		return err
-	case *core.Edited:
+	case *engine.Edited:
 		return x.edited(e, p)
-	case *core.Attached:
+	case *engine.Attached:
 		return x.attached(e, p)
-	case *core.RecordSet:
+	case *engine.RecordSet:
 		return x.record(e, p)
-	case *core.UserCreated, *core.UserUpdated:
+	case *engine.UserCreated, *engine.UserUpdated:
 		return x.account(e)
-	case *core.RoomCreated, *core.RoomUpdated, *core.RoomDetails:
+	case *engine.RoomCreated, *engine.RoomUpdated, *engine.RoomDetails:
 		return x.roomTexts(e)
-	case *core.TokenIssued:
+	case *engine.TokenIssued:
 		return x.signIn(e, p)
-	case *core.UserBanned:
+	case *engine.UserBanned:
 		return x.banReason(e)
 	}
 	if dead, err := x.superseded(e); err != nil || !dead {
@@ -82,15 +82,15 @@ func (x *erasure) entry(o core.Origin, l loggedEvent) error {
 }
 
 // superseded reports whether an event without text has lost to another one.
-func (x *erasure) superseded(e *core.Event) (bool, error) {
+func (x *erasure) superseded(e *engine.Event) (bool, error) {
 	if x.format == formatVersion {
 		return false, nil
 	}
 	switch p := e.Payload.(type) {
-	case *core.Reacted:
+	case *engine.Reacted:
 		r, err := readReaction(x, reactionKey(e.Room, p.Message, e.User, p.Emoji))
 		return e.ID().Compare(r.version) < 0, err
-	case *core.Expired:
+	case *engine.Expired:
 		return !p.More && x.hasExpired(e.Room, p.Before), nil
 	}
 	return false, nil
@@ -106,10 +106,10 @@ func emptied(number uint64) fieldChange { return fieldChange{number, ""} }
 func removed(number uint64) fieldChange { return fieldChange{number: number} }
 
 // contentFields is what an event loses with its message.
-var contentFields = map[core.Kind][]fieldChange{
-	core.KindEdited:    {emptied(2), removed(3), removed(4)},
-	core.KindAttached:  {removed(2)},
-	core.KindRecordSet: {removed(2), removed(3), removed(5)},
+var contentFields = map[engine.Kind][]fieldChange{
+	engine.KindEdited:    {emptied(2), removed(3), removed(4)},
+	engine.KindAttached:  {removed(2)},
+	engine.KindRecordSet: {removed(2), removed(3), removed(5)},
 }
 
 // changed returns a payload with some fields changed; nil if it has none of them, or they are like
@@ -142,7 +142,7 @@ func changed(data []byte, changes []fieldChange) ([]byte, error) {
 }
 
 // blank rewrites the log entry of an event. It returns the new event, or nil if nothing changes.
-func (x *erasure) blank(e *core.Event, changes ...fieldChange) (*core.Event, error) {
+func (x *erasure) blank(e *engine.Event, changes ...fieldChange) (*engine.Event, error) {
 	data, err := changed(e.Data, changes)
 	if data == nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (x *erasure) blank(e *core.Event, changes ...fieldChange) (*core.Event, err
 
 // drop takes an event that no view depends on out of the log, or else blanks it. The first event of a
 // log stays, because it tells whether the origin is a restored room.
-func (x *erasure) drop(e *core.Event, orElse ...fieldChange) error {
+func (x *erasure) drop(e *engine.Event, orElse ...fieldChange) error {
 	if x.format == formatVersion || e.Seq == 1 {
 		_, err := x.blank(e, orElse...)
 		return err
@@ -164,14 +164,14 @@ func (x *erasure) drop(e *core.Event, orElse ...fieldChange) error {
 	return x.writeEntry(skip(e.Origin, e.Seq, e.Seq, e.Stamp))
 }
 
-func (x *erasure) record(e *core.Event, p *core.RecordSet) error {
+func (x *erasure) record(e *engine.Event, p *engine.RecordSet) error {
 	deleted, err1 := ownerDeleted(x.get, e, p)
 	version, err2 := recordVersion(x.get, cmp.Or(e.Room, e.User), p)
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
 	early := false
-	if p.Type == core.RecordMessageData && !p.Message.IsZero() {
+	if p.Type == engine.RecordMessageData && !p.Message.IsZero() {
 		o, err := x.blankPost(e.Room, p.Message, true)
 		if err != nil {
 			return err
@@ -202,11 +202,11 @@ func (x *erasure) record(e *core.Event, p *core.RecordSet) error {
 // marksExpiredReply reports whether a record says that a thread was read up to a reply that has expired.
 // That is the same as no record. The greatest value wins, so the events that lost to it go too, but
 // maybe in a later batch: the check leaves these records out.
-func (x *erasure) marksExpiredReply(p *core.RecordSet) bool {
-	thread, ok := core.ParseThreadKey(p.Key)
-	if p.Type != core.RecordThreadRead || !ok {
+func (x *erasure) marksExpiredReply(p *engine.RecordSet) bool {
+	thread, ok := engine.ParseThreadKey(p.Key)
+	if p.Type != engine.RecordThreadRead || !ok {
 		return false
 	}
-	reply, err := core.ParseID(strings.Trim(p.Value, `"`))
+	reply, err := engine.ParseID(strings.Trim(p.Value, `"`))
 	return err == nil && x.hasExpired(thread.Room, reply) && x.hasExpired(thread.Room, thread.Message)
 }

@@ -3,7 +3,7 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Nearly all that an erasure drops is read markers, so they have a path of their own. A marker never moves
@@ -12,14 +12,14 @@ import (
 // markersBatch is how many markers one batch drops.
 const markersBatch = 128
 
-func isMarker(l loggedEvent) bool { return l.head.Kind == core.KindRead }
+func isMarker(l loggedEvent) bool { return l.head.Kind == engine.KindRead }
 
 // dropMarkers takes the superseded markers among some entries out of the log.
 func (x *eraser) dropMarkers(list []loggedEvent) error {
 	if x.s.Format() == formatVersion {
 		return nil
 	}
-	var dead []*core.Event
+	var dead []*engine.Event
 	for _, l := range list {
 		e := l.event
 		if !isMarker(l) || e == nil || e.Seq == 1 || x.s.DecodePayload(e) != nil { // see drop for the first event
@@ -29,16 +29,16 @@ func (x *eraser) dropMarkers(list []loggedEvent) error {
 		if err != nil {
 			return err
 		}
-		if p, ok := e.Payload.(*core.Read); ok && p.Message.Compare(marker) < 0 {
+		if p, ok := e.Payload.(*engine.Read); ok && p.Message.Compare(marker) < 0 {
 			dead = append(dead, e)
 		}
 	}
 	for part := range slices.Chunk(dead, markersBatch) {
 		err := x.write(func(t *Tx) error {
-			holds, err := x.s.Records(core.ID{}, core.RecordHold)
+			holds, err := x.s.Records(engine.ID{}, engine.RecordHold)
 			if len(holds) > 0 {
 				rooms := newErasure(t)
-				part = slices.DeleteFunc(part, func(e *core.Event) bool { return rooms.status(e.Room).held })
+				part = slices.DeleteFunc(part, func(e *engine.Event) bool { return rooms.status(e.Room).held })
 			}
 			t.skipAll(part)
 			return err
@@ -52,14 +52,14 @@ func (x *eraser) dropMarkers(list []loggedEvent) error {
 }
 
 // skipAll replaces events of one origin, which are in order, with runs.
-func (t *Tx) skipAll(events []*core.Event) {
+func (t *Tx) skipAll(events []*engine.Event) {
 	first := 0
 	for i, e := range events {
 		if i+1 < len(events) && events[i+1].Seq == e.Seq+1 {
 			t.note(t.batch.Delete(logKey(e.Origin, e.Seq), nil))
 			continue
 		}
-		t.note(t.writeEntry(skip(e.Origin, events[first].Seq, e.Seq, events[first].Stamp+core.Stamp(i-first))))
+		t.note(t.writeEntry(skip(e.Origin, events[first].Seq, e.Seq, events[first].Stamp+engine.Stamp(i-first))))
 		first = i + 1
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
@@ -17,13 +17,13 @@ type obsolete struct {
 	repeat          bool // it is hidden, and has the content of a message that has changed
 }
 
-func (x *erasure) obsoleteOf(room, id core.ID) (o obsolete, err error) {
+func (x *erasure) obsoleteOf(room, id engine.ID) (o obsolete, err error) {
 	if o.message, err = x.message(room, id); err != nil {
 		return o, err
 	}
 	o.all, o.body = !o.deleted.IsZero() || x.status(room).deleted, o.edited != nil
 	if o.posted != nil && o.posted.Data != "" && o.posted.Data != eventline.CallData { // that one makes it an event line
-		_, err := readRecord(x, room, core.RecordSet{Type: core.RecordMessageData, Message: id})
+		_, err := readRecord(x, room, engine.RecordSet{Type: engine.RecordMessageData, Message: id})
 		o.data = err == nil
 		x.note(ignoreNotFound(err))
 	}
@@ -31,7 +31,7 @@ func (x *erasure) obsoleteOf(room, id core.ID) (o obsolete, err error) {
 		return o, nil
 	}
 	visible, _, err := x.Nonce(o.author, o.posted.Nonce)
-	visible = slices.DeleteFunc(visible, func(r core.MessageRef) bool { return r.Room != room || r.Message.Compare(id) >= 0 })
+	visible = slices.DeleteFunc(visible, func(r engine.MessageRef) bool { return r.Room != room || r.Message.Compare(id) >= 0 })
 	if err != nil || len(visible) == 0 {
 		return o, err
 	}
@@ -43,7 +43,7 @@ func (x *erasure) obsoleteOf(room, id core.ID) (o obsolete, err error) {
 }
 
 // blankPost blanks what is obsolete of a post, and with repeats also of those that repeat it.
-func (x *erasure) blankPost(room, id core.ID, repeats bool) (o obsolete, err error) {
+func (x *erasure) blankPost(room, id engine.ID, repeats bool) (o obsolete, err error) {
 	if o, err = x.obsoleteOf(room, id); err != nil || o.posted == nil {
 		return o, err
 	}
@@ -55,13 +55,13 @@ func (x *erasure) blankPost(room, id core.ID, repeats bool) (o obsolete, err err
 		changes = append(changes, removed(4), removed(5))
 	}
 	if o.all { // a retry of the post names its uploads
-		uploads := make([]core.Attachment, len(o.posted.Files))
+		uploads := make([]engine.Attachment, len(o.posted.Files))
 		for i, f := range o.posted.Files {
 			uploads[i].ID = f.ID
 		}
 		changes = append(changes, fieldChange{6, uploads})
 	}
-	if (o.all || o.data) && o.posted.Data != core.AsideData { // that one says where a reply shows
+	if (o.all || o.data) && o.posted.Data != engine.AsideData { // that one says where a reply shows
 		changes = append(changes, removed(7))
 	}
 	if err := x.rewritePost(o.message, changes); err != nil || !repeats || o.posted.Nonce == "" {
@@ -99,14 +99,14 @@ func (x *erasure) rewritePost(m *message, changes []fieldChange) error {
 	return x.set(k, slices.Concat(v[:postHeader], data))
 }
 
-func (x *erasure) edited(e *core.Event, p *core.Edited) error {
+func (x *erasure) edited(e *engine.Event, p *engine.Edited) error {
 	o, err := x.blankPost(e.Room, p.Message, true)
 	wins := err == nil && o.editVersion == e.ID()
 	if err != nil || wins && !o.all && !o.repeat {
 		return err
 	}
 	changes := []fieldChange{emptied(2)}
-	if p.End == core.StreamInterrupted { // the longer one wins
+	if p.End == engine.StreamInterrupted { // the longer one wins
 		changes[0].value = strings.Repeat(" ", len(p.Body))
 	}
 	if !wins || !o.deleted.IsZero() {
@@ -131,7 +131,7 @@ func (x *erasure) edited(e *core.Event, p *core.Edited) error {
 }
 
 // attached blanks the hashes of files. A hidden repeat of a deleted message still holds its files.
-func (x *erasure) attached(e *core.Event, p *core.Attached) error {
+func (x *erasure) attached(e *engine.Event, p *engine.Attached) error {
 	if len(p.Files) == 0 {
 		return nil
 	}

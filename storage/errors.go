@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Reasons why a store does not open, for errors.Is. The *OpenError around them explains the
@@ -113,13 +113,13 @@ func openReason(err error) error {
 }
 
 func unavailable(message string, cause error) error {
-	return &core.Error{Code: core.CodeUnavailable, Message: message, RetryAfter: time.Second, Err: cause}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: message, RetryAfter: time.Second, Err: cause}
 }
 
 // orNotFound turns a missing value into engine.ErrNotFound.
 func orNotFound(value []byte, err error) ([]byte, error) {
 	if err == nil && value == nil {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	return value, err
 }

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // eachOldest calls fn for the posts of a room that are older than an ID, oldest first, until fn
 // returns false. It starts behind those that have expired: their keys may not be compacted yet.
-func (s *Store) eachOldest(room, before core.ID, fn func(id core.ID, post []byte) (bool, error)) error {
+func (s *Store) eachOldest(room, before engine.ID, fn func(id engine.ID, post []byte) (bool, error)) error {
 	from, err := s.ExpiredBefore(room)
 	if err != nil || before.Compare(from) <= 0 {
 		return err
@@ -27,14 +27,14 @@ func (s *Store) eachOldest(room, before core.ID, fn func(id core.ID, post []byte
 	return done(it, err)
 }
 
-var lastPossibleID = previousID(core.ID{})
+var lastPossibleID = previousID(engine.ID{})
 
 // NextExpiry returns the step that removes about limit messages of a room that are older than an ID. It
 // never parts a post from its hidden repeats, which would show them: it takes more, or stops earlier.
-func (s *Store) NextExpiry(room, before core.ID, limit int) (step core.ExpiryStep, err error) {
-	var repeat core.ID // the last one of the messages so far
+func (s *Store) NextExpiry(room, before engine.ID, limit int) (step engine.ExpiryStep, err error) {
+	var repeat engine.ID // the last one of the messages so far
 	count := 0
-	err = s.eachOldest(room, before, func(id core.ID, post []byte) (bool, error) {
+	err = s.eachOldest(room, before, func(id engine.ID, post []byte) (bool, error) {
 		if repeat.Compare(id) < 0 {
 			if step.Before, step.Messages, step.More = id, count, count >= limit; step.More {
 				return false, nil
@@ -48,7 +48,7 @@ func (s *Store) NextExpiry(room, before core.ID, limit int) (step core.ExpirySte
 		visible, hidden, err := s.Nonce(m.author, m.posted.Nonce)
 		for _, ref := range hidden {
 			if ref.Room == room && ref.Message.Time()-id.Time() < nonceWindow && repeat.Compare(ref.Message) < 0 &&
-				slices.Contains(visible, core.MessageRef{Room: room, Message: id}) {
+				slices.Contains(visible, engine.MessageRef{Room: room, Message: id}) {
 				repeat = ref.Message
 			}
 		}
@@ -61,16 +61,16 @@ func (s *Store) NextExpiry(room, before core.ID, limit int) (step core.ExpirySte
 }
 
 // CountBefore counts the messages of a room that were posted before a time, and the bytes of their files.
-func (s *Store) CountBefore(ctx context.Context, room core.ID, before core.Time) (messages, fileBytes int64, err error) {
-	end := core.MakeID(core.StampAt(before.Std()), 0)
-	err = s.eachOldest(room, end, func(core.ID, []byte) (bool, error) {
+func (s *Store) CountBefore(ctx context.Context, room engine.ID, before engine.Time) (messages, fileBytes int64, err error) {
+	end := engine.MakeID(engine.StampAt(before.Std()), 0)
+	err = s.eachOldest(room, end, func(engine.ID, []byte) (bool, error) {
 		messages++
 		return true, ctx.Err()
 	})
 	if err != nil {
 		return 0, 0, err
 	}
-	err = s.listAfter(appendIDs(nil, kindFiles, room), idKey(kindFiles, room, core.ID{}), func(k key, v []byte) (bool, error) {
+	err = s.listAfter(appendIDs(nil, kindFiles, room), idKey(kindFiles, room, engine.ID{}), func(k key, v []byte) (bool, error) {
 		r, err := parseFiles(v)
 		old := k.ids[1].Compare(end) < 0
 		if old && k.ids[1] != room {
@@ -82,14 +82,14 @@ func (s *Store) CountBefore(ctx context.Context, room core.ID, before core.Time)
 }
 
 // OldestMessages calls fn for each room that has messages, deleted rooms too, in order of ID.
-func (s *Store) OldestMessages(fn func(room, oldest core.ID, roomDeleted bool) error) error {
+func (s *Store) OldestMessages(fn func(room, oldest engine.ID, roomDeleted bool) error) error {
 	return s.scan([]byte{kindRoom}, func(k key, v []byte) error {
 		var r roomRecord
 		if err := decodeRecord(v, &r); err != nil {
 			return err
 		}
-		var oldest core.ID
-		err := s.eachOldest(k.ids[0], lastPossibleID, func(id core.ID, _ []byte) (bool, error) { oldest = id; return false, nil })
+		var oldest engine.ID
+		err := s.eachOldest(k.ids[0], lastPossibleID, func(id engine.ID, _ []byte) (bool, error) { oldest = id; return false, nil })
 		if err != nil || oldest.IsZero() {
 			return err
 		}
@@ -99,14 +99,14 @@ func (s *Store) OldestMessages(fn func(room, oldest core.ID, roomDeleted bool) e
 
 // HeldFiles calls fn for the content of all messages in rooms that are on hold, deleted ones too. Some
 // of it may have been removed before the hold began.
-func (s *Store) HeldFiles(fn func(core.StoredFile) error) error {
-	holds, err := s.Records(core.ID{}, core.RecordHold)
+func (s *Store) HeldFiles(fn func(engine.StoredFile) error) error {
+	holds, err := s.Records(engine.ID{}, engine.RecordHold)
 	for _, hold := range holds {
-		room, bad := core.ParseID(hold.Key)
+		room, bad := engine.ParseID(hold.Key)
 		if bad != nil || err != nil {
 			continue
 		}
-		err = s.eachOldest(room, lastPossibleID, func(_ core.ID, post []byte) (_ bool, err error) {
+		err = s.eachOldest(room, lastPossibleID, func(_ engine.ID, post []byte) (_ bool, err error) {
 			var m message
 			if err = m.putPost(post); err != nil {
 				return false, err

@@ -6,18 +6,18 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 
 // ExportOptions say what an export contains. The zero value is the whole log as views show it,
 // without secrets.
 type ExportOptions struct {
-	After      core.Position // leave out the events up to this position
-	Through    core.Position // the last position to export; zero: the present one
-	Everything bool          // include bodies that no view shows
-	Secrets    bool          // include what authenticates people, such as password hashes
-	Program    string        // the version of klatch, for the header
+	After      engine.Position // leave out the events up to this position
+	Through    engine.Position // the last position to export; zero: the present one
+	Everything bool            // include bodies that no view shows
+	Secrets    bool            // include what authenticates people, such as password hashes
+	Program    string          // the version of klatch, for the header
 }
 
 // Export writes the events of the log to w in the format of package portable. It exports the
@@ -40,7 +40,7 @@ func (s *Store) Export(ctx context.Context, w io.Writer, o ExportOptions) (porta
 func (s *Store) exportHeader(o ExportOptions) (portable.Header, error) {
 	h := portable.Header{
 		Version: portable.Version, Program: o.Program, Node: s.origin.String(),
-		At: core.Time(s.space.now().UnixMilli()), After: o.After, Position: s.Position(),
+		At: engine.Time(s.space.now().UnixMilli()), After: o.After, Position: s.Position(),
 		Bodies: portable.BodiesShown, Secrets: o.Secrets,
 	}
 	if o.Everything {
@@ -49,7 +49,7 @@ func (s *Store) exportHeader(o ExportOptions) (portable.Header, error) {
 	if !h.Position.Covers(o.Through) {
 		return h, refusedField("through", "this node lacks some events that the export must contain")
 	}
-	if !o.Through.Equal(core.Position{}) {
+	if !o.Through.Equal(engine.Position{}) {
 		h.Position = o.Through
 	}
 	if !h.Position.Covers(o.After) {
@@ -59,7 +59,7 @@ func (s *Store) exportHeader(o ExportOptions) (portable.Header, error) {
 }
 
 func refusedField(field, message string) error {
-	return &core.Error{Code: core.CodeInvalidField, Message: message, Fields: []core.FieldError{{Field: field, Code: "malformed"}}}
+	return &engine.Error{Code: engine.CodeInvalidField, Message: message, Fields: []engine.FieldError{{Field: field, Code: "malformed"}}}
 }
 
 func (c *eventReader) export(ctx context.Context, w io.Writer, h portable.Header) (portable.Trailer, error) {
@@ -91,8 +91,8 @@ func (c *eventReader) export(ctx context.Context, w io.Writer, h portable.Header
 
 // doubtPost refuses a post that cannot be read, because no node can have accepted it. Other
 // events that this version cannot read may come from a later version.
-func doubtPost(e *core.Event) error {
-	if e.Kind != core.KindPosted {
+func doubtPost(e *engine.Event) error {
+	if e.Kind != engine.KindPosted {
 		return nil
 	}
 	post := *e

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
@@ -54,7 +54,7 @@ func (c *eventReader) lookUp(w *window, n int) (fits bool, err error) {
 // byRoom returns the events that need a look-up, in the order of the disk: by room, then by
 // message. Posts are in that order already.
 func (c *eventReader) byRoom(events []exportedEvent) (rooms [][]*exportedEvent) {
-	places, total := map[core.ID]int{}, 0
+	places, total := map[engine.ID]int{}, 0
 	for i := range events {
 		if room := events[i].Room; c.wanted(&events[i]) {
 			places[room]++
@@ -88,7 +88,7 @@ func (c *eventReader) wanted(e *exportedEvent) bool {
 func byMessage(a, b *exportedEvent) int { return a.message.Compare(b.message) }
 
 // within reports whether the reader's last position covers an event.
-func (c *eventReader) within(event core.ID) bool {
+func (c *eventReader) within(event engine.ID) bool {
 	return !event.IsZero() && event.Stamp() <= c.stamps[event.Origin()]
 }
 
@@ -101,12 +101,12 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 	if r.deleted {
 		e.redactions |= portable.Deleted
 	}
-	if r.edit != (core.ID{}) && r.edit != e.ID() {
+	if r.edit != (engine.ID{}) && r.edit != e.ID() {
 		e.redactions |= portable.Replaced
 	}
 	if e.posted && bytes.Contains(e.Data, appDataKey) {
 		get := func(k []byte) ([]byte, error) { return getOf(c.db, k) }
-		version, err := recordVersion(get, e.Room, &core.RecordSet{Type: core.RecordMessageData, Message: e.message})
+		version, err := recordVersion(get, e.Room, &engine.RecordSet{Type: engine.RecordMessageData, Message: e.message})
 		if err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 
 // isCallLine reports whether an encoded post needs its first data, to remain an event line.
 func isCallLine(post []byte) bool {
-	var p core.Posted
+	var p engine.Posted
 	return decodeRecord(post, &p) == nil && p.Data == eventline.CallData
 }
 
@@ -139,14 +139,14 @@ func isCallLine(post []byte) bool {
 func (c *eventReader) redactRecords(events []exportedEvent) error {
 	get := func(k []byte) ([]byte, error) { return getOf(c.db, k) }
 	for i := range events {
-		if events[i].Kind != core.KindRecordSet || !c.shown {
+		if events[i].Kind != engine.KindRecordSet || !c.shown {
 			continue
 		}
 		e := events[i].Event
 		if decodePayload(&e) != nil {
 			continue // it has set nothing
 		}
-		p := e.Payload.(*core.RecordSet)
+		p := e.Payload.(*engine.RecordSet)
 		deleted, err1 := ownerDeleted(get, &e, p)
 		version, err2 := recordVersion(get, cmp.Or(e.Room, e.User), p)
 		expired, err3 := c.expired(e.Room, subjectOf(&e))
@@ -163,7 +163,7 @@ func (c *eventReader) redactRecords(events []exportedEvent) error {
 }
 
 // expired reports whether a message has expired. Events about it stay in the log until the next erasure.
-func (c *eventReader) expired(room, message core.ID) (bool, error) {
+func (c *eventReader) expired(room, message engine.ID) (bool, error) {
 	if message.IsZero() {
 		return false, nil
 	}
@@ -171,7 +171,7 @@ func (c *eventReader) expired(room, message core.ID) (bool, error) {
 	return message.Compare(before) < 0, err
 }
 
-func (c *eventReader) roomDeleted(room core.ID) (bool, error) {
+func (c *eventReader) roomDeleted(room engine.ID) (bool, error) {
 	if gone, ok := c.closed[room]; ok {
 		return gone, nil
 	}
@@ -197,14 +197,14 @@ func (c *eventReader) roomDeleted(room core.ID) (bool, error) {
 // messageReader reads messages in order of room and ID.
 type messageReader struct {
 	it      *pebble.Iterator
-	within  func(core.ID) bool
+	within  func(engine.ID) bool
 	shown   bool   // also read edits and deletions
 	content *arena // holds the content of all posts that have been read
 
 	at      []byte // the key of the message that was read last, up to its id
 	key     []byte
 	deleted bool
-	edit    core.ID // the winning edit, zero if there is none
+	edit    engine.ID // the winning edit, zero if there is none
 }
 
 const messagePrefix = roomPrefix + idSize
@@ -220,7 +220,7 @@ func (r *messageReader) read(e *exportedEvent) error {
 		r.it.SeekGE(r.key)
 	}
 	r.at = append(r.at[:0], prefix...)
-	r.deleted, r.edit = false, core.ID{}
+	r.deleted, r.edit = false, engine.ID{}
 	found := false
 	for ok := r.it.Valid(); ok && bytes.HasPrefix(r.it.Key(), prefix); ok = r.it.Next() {
 		post, err := r.part(e)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 
@@ -24,13 +24,13 @@ import (
 //
 // It belongs to one goroutine. The store may be written to, and closed, meanwhile.
 type eventReader struct {
-	stamps map[core.Origin]core.Stamp // of the last event of each origin
-	shown  bool                       // leave out what views do not show: redactions are looked up
+	stamps map[engine.Origin]engine.Stamp // of the last event of each origin
+	shown  bool                           // leave out what views do not show: redactions are looked up
 	merge  *merge
-	rest   []exportedEvent  // merged, and not returned yet
-	left   uint64           // how many events are still to be returned
-	size   int              // how many to look up at a time
-	closed map[core.ID]bool // whether a room has been deleted: a bounded cache
+	rest   []exportedEvent    // merged, and not returned yet
+	left   uint64             // how many events are still to be returned
+	size   int                // how many to look up at a time
+	closed map[engine.ID]bool // whether a room has been deleted: a bounded cache
 
 	mu sync.Mutex       // held while the disk is read: closing the store waits for one read at most
 	db *pebble.Snapshot // nil: closed
@@ -41,10 +41,10 @@ type eventReader struct {
 
 // exportedEvent is an event to export.
 type exportedEvent struct {
-	core.Event
+	engine.Event
 	redactions portable.Redaction
 	// message is the message that a post or an edit is about; zero: nothing to look up.
-	message core.ID
+	message engine.ID
 	posted  bool // the content must be read from the message
 }
 
@@ -58,8 +58,8 @@ const (
 
 // eventReader returns a reader of the events that through covers and after does not. It does not
 // look past through, synced or not, so it also works on a disk that has failed.
-func (s *Store) eventReader(after, through core.Position, shown bool) (*eventReader, error) {
-	c := &eventReader{shown: shown, size: maxWindow, closed: map[core.ID]bool{}}
+func (s *Store) eventReader(after, through engine.Position, shown bool) (*eventReader, error) {
+	c := &eventReader{shown: shown, size: maxWindow, closed: map[engine.ID]bool{}}
 	if err := c.open(s); err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (c *eventReader) open(s *Store) error {
 	return nil
 }
 
-func (c *eventReader) begin(after, through core.Position) (err error) {
+func (c *eventReader) begin(after, through engine.Position) (err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.db == nil {
@@ -94,8 +94,8 @@ func (c *eventReader) begin(after, through core.Position) (err error) {
 }
 
 // lastStamps returns the stamp of each origin's last event in a position.
-func lastStamps(r pebble.Reader, p core.Position) (map[core.Origin]core.Stamp, error) {
-	stamps := map[core.Origin]core.Stamp{}
+func lastStamps(r pebble.Reader, p engine.Position) (map[engine.Origin]engine.Stamp, error) {
+	stamps := map[engine.Origin]engine.Stamp{}
 	probe, err := newProber(r)
 	if err != nil {
 		return nil, err
@@ -103,11 +103,11 @@ func lastStamps(r pebble.Reader, p core.Position) (map[core.Origin]core.Stamp, e
 	for o, seq := range p.All() {
 		k := key{kind: kindLog, origin: o, seq: seq}
 		v, err := probe.get(k.build())
-		var head core.LogEntry
+		var head engine.LogEntry
 		if err == nil && v != nil {
 			head, _, err = readEntry(&k, v)
 		} else if err == nil {
-			var run *core.Event
+			var run *engine.Event
 			if run, err = skipOver(r, o, seq); err == nil {
 				head = placeholder(run, seq)
 			}

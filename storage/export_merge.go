@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // merge merges the logs of all origins in order of ID: by stamp, then by origin. It reads a
@@ -19,10 +19,10 @@ type merge struct {
 
 // originLog is the rest of one origin's log.
 type originLog struct {
-	origin core.Origin
+	origin engine.Origin
 	next   uint64 // the next sequence number to read from the disk
 	last   uint64
-	stamp  core.Stamp      // of the event that was read last
+	stamp  engine.Stamp    // of the event that was read last
 	read   []exportedEvent // read, but not merged yet
 }
 
@@ -33,7 +33,7 @@ const (
 	stretchBytes = 1 << 20
 )
 
-func newMerge(after, through core.Position) *merge {
+func newMerge(after, through engine.Position) *merge {
 	m := &merge{}
 	for o, seq := range through.All() {
 		if have := after.Seq(o); have < seq {
@@ -156,12 +156,12 @@ func (l *originLog) entry(k, v []byte) (t exportedEvent, err error) {
 // findMessage finds the message that an edit changes. An edit that cannot be read has changed
 // nothing.
 func (t *exportedEvent) findMessage() error {
-	if t.Kind != core.KindEdited {
+	if t.Kind != engine.KindEdited {
 		return nil
 	}
 	e := t.Event
 	if decodePayload(&e) == nil {
-		t.message = e.Payload.(*core.Edited).Message
+		t.message = e.Payload.(*engine.Edited).Message
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 
@@ -135,12 +135,12 @@ func (i *importer) gather(tx *Tx) (added uint64, err error) {
 		} else {
 			i.Skipped++
 		}
-		size += core.EventHeaderSize + len(e.Data)
+		size += engine.EventHeaderSize + len(e.Data)
 	}
 	return added, nil
 }
 
-func (i *importer) add(tx *Tx, e *core.Event) (bool, error) {
+func (i *importer) add(tx *Tx, e *engine.Event) (bool, error) {
 	err := i.s.DecodePayload(e)
 	if err == nil {
 		err = checkRoles(e)
@@ -155,7 +155,7 @@ func (i *importer) add(tx *Tx, e *core.Event) (bool, error) {
 	if err == nil {
 		applied, _, err = tx.Append(e)
 	}
-	if refused, ok := errors.AsType[*core.Error](err); ok && refused.Code == core.CodeInvalidField {
+	if refused, ok := errors.AsType[*engine.Error](err); ok && refused.Code == engine.CodeInvalidField {
 		return false, &portable.LineError{Line: i.in.Line(), Err: errors.New(refused.Message)}
 	}
 	if err != nil {
@@ -168,7 +168,7 @@ func (i *importer) add(tx *Tx, e *core.Event) (bool, error) {
 const maxImportAhead = 10 * time.Second
 
 // checkDate refuses an event from the future: every later message would be dated after it.
-func checkDate(e *core.Event, now time.Time) error {
+func checkDate(e *engine.Event, now time.Time) error {
 	at := e.Stamp.Time().Std()
 	if ahead := at.Sub(now); ahead > maxImportAhead {
 		return refusedField("at", fmt.Sprintf("at: %s is %s ahead of this machine's clock", at.Format(time.RFC3339), ahead.Round(time.Second)))
@@ -177,8 +177,8 @@ func checkDate(e *core.Event, now time.Time) error {
 }
 
 // checkNonce refuses a post if its user has too many others with the same nonce.
-func checkNonce(tx *Tx, e *core.Event) error {
-	p, ok := e.Payload.(*core.Posted)
+func checkNonce(tx *Tx, e *engine.Event) error {
+	p, ok := e.Payload.(*engine.Posted)
 	if !ok || p.Nonce == "" {
 		return nil
 	}
@@ -191,14 +191,14 @@ func checkNonce(tx *Tx, e *core.Event) error {
 
 // checkRoles refuses roles that do not exist. Content that is imported as raw data could have
 // some.
-func checkRoles(e *core.Event) error {
+func checkRoles(e *engine.Event) error {
 	wrong := false
 	switch p := e.Payload.(type) {
-	case *core.MemberSet:
-		wrong = p.Role > core.RoleOwner
-	case *core.RoomCreated:
+	case *engine.MemberSet:
+		wrong = p.Role > engine.RoleOwner
+	case *engine.RoomCreated:
 		for _, m := range p.Members {
-			wrong = wrong || m.Role > core.RoleOwner
+			wrong = wrong || m.Role > engine.RoleOwner
 		}
 	}
 	if wrong {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // localImport names the local value that holds the position that the last import was to reach.
@@ -15,7 +15,7 @@ const localImport = "import"
 var ErrCutImport = errors.New("an import into the data directory was interrupted")
 
 // beginImport remembers where an import is to end.
-func (s *Store) beginImport(to core.Position) error {
+func (s *Store) beginImport(to engine.Position) error {
 	if s.Position().Covers(to) {
 		return nil
 	}
@@ -26,15 +26,15 @@ func (s *Store) beginImport(to core.Position) error {
 // serves the store should ask first: once a node has events of its own, the import cannot continue.
 func (s *Store) ImportComplete() error { return s.importComplete(s.Position()) }
 
-func (s *Store) importComplete(have core.Position) error {
+func (s *Store) importComplete(have engine.Position) error {
 	value, err := s.Local(localImport)
-	if errors.Is(err, core.ErrNotFound) || err == nil && len(value) == 0 {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && len(value) == 0 {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	to, err := core.ParsePosition(string(value))
+	to, err := engine.ParsePosition(string(value))
 	if err != nil {
 		return fmt.Errorf("%w: read where an import was to end: %w", ErrDamaged, err)
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // This file builds and parses every key of the store. The first byte is the kind, numbers are
@@ -119,11 +119,11 @@ const (
 
 var errKey = errors.New("malformed key")
 
-func appendOrigin(dst []byte, kind byte, o core.Origin) []byte {
+func appendOrigin(dst []byte, kind byte, o engine.Origin) []byte {
 	return binary.BigEndian.AppendUint64(append(dst, kind), uint64(o))
 }
 
-func appendIDs(dst []byte, kind byte, ids ...core.ID) []byte {
+func appendIDs(dst []byte, kind byte, ids ...engine.ID) []byte {
 	dst = append(dst, kind)
 	for i := range ids {
 		dst = append(dst, ids[i][:]...)
@@ -132,39 +132,39 @@ func appendIDs(dst []byte, kind byte, ids ...core.ID) []byte {
 }
 
 // idKey builds a key whose body is only IDs.
-func idKey(kind byte, ids ...core.ID) []byte {
+func idKey(kind byte, ids ...engine.ID) []byte {
 	return append(appendIDs(make([]byte, 0, 2+len(ids)*idSize), kind, ids...), noSuffix)
 }
 
 // textKey builds a key whose body is IDs followed by text.
-func textKey(kind byte, text string, ids ...core.ID) []byte {
+func textKey(kind byte, text string, ids ...engine.ID) []byte {
 	dst := appendIDs(make([]byte, 0, 2+len(ids)*idSize+len(text)), kind, ids...)
 	return append(append(dst, text...), noSuffix)
 }
 
-func appendLogKey(dst []byte, o core.Origin, seq uint64) []byte {
+func appendLogKey(dst []byte, o engine.Origin, seq uint64) []byte {
 	dst = binary.BigEndian.AppendUint64(appendOrigin(dst, kindLog, o), seq)
 	return append(dst, noSuffix)
 }
 
-func logKey(o core.Origin, seq uint64) []byte {
+func logKey(o engine.Origin, seq uint64) []byte {
 	return appendLogKey(make([]byte, 0, logKeySize), o, seq)
 }
 
 const logKeySize = 1 + 8 + 8 + 1
 
-func originKey(kind byte, o core.Origin) []byte {
+func originKey(kind byte, o engine.Origin) []byte {
 	return append(appendOrigin(nil, kind, o), noSuffix)
 }
 
-func appendMessageKey(dst []byte, room, id core.ID, sub byte) []byte {
+func appendMessageKey(dst []byte, room, id engine.ID, sub byte) []byte {
 	dst = append(appendIDs(dst, kindMessage, room), noSuffix)
 	return append(append(dst, id[:]...), sub, suffixSize)
 }
 
 const messageKeySize = roomPrefix + suffixSize
 
-func messageKey(room, id core.ID, sub byte) []byte {
+func messageKey(room, id engine.ID, sub byte) []byte {
 	return appendMessageKey(make([]byte, 0, messageKeySize), room, id, sub)
 }
 
@@ -174,7 +174,7 @@ func nameKey(space byte, name string) []byte {
 
 // publicKey builds keys that sort rooms by name, then ID. A zero byte in a name is escaped, so
 // that the end of every name is unambiguous.
-func publicKey(name string, room core.ID) []byte {
+func publicKey(name string, room engine.ID) []byte {
 	dst := []byte{kindPublic}
 	for i := range len(name) {
 		dst = append(dst, name[i])
@@ -186,7 +186,7 @@ func publicKey(name string, room core.ID) []byte {
 	return append(append(dst, room[:]...), noSuffix)
 }
 
-func unknownKey(event core.Kind, o core.Origin, seq uint64) []byte {
+func unknownKey(event engine.Kind, o engine.Origin, seq uint64) []byte {
 	dst := append(make([]byte, 0, 1+logKeySize), kindUnknown, byte(event))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(o))
 	return append(binary.BigEndian.AppendUint64(dst, seq), noSuffix)
@@ -219,10 +219,10 @@ type key struct {
 	kind    byte
 	space   byte // of a name
 	sub     byte // of a message
-	event   core.Kind
-	origin  core.Origin
+	event   engine.Kind
+	origin  engine.Origin
 	seq     uint64
-	ids     [3]core.ID
+	ids     [3]engine.ID
 	text    string // a nonce, name, emoji, network
 	numbers int    // the number of ids that are set
 }
@@ -272,7 +272,7 @@ func (k *key) parseMessage(b []byte) error {
 	if len(b) != messageKeySize || b[roomPrefix-1] != noSuffix || b[len(b)-1] != suffixSize || b[len(b)-2] > subLast {
 		return errKey
 	}
-	k.ids[0], k.ids[1] = core.ID(b[1:17]), core.ID(b[roomPrefix:roomPrefix+idSize])
+	k.ids[0], k.ids[1] = engine.ID(b[1:17]), engine.ID(b[roomPrefix:roomPrefix+idSize])
 	k.sub, k.numbers = b[len(b)-2], 2
 	return nil
 }
@@ -282,7 +282,7 @@ func (k *key) parseIDs(body []byte, n int, text bool) error {
 		return errKey
 	}
 	for i := range n {
-		k.ids[i] = core.ID(body[i*idSize : (i+1)*idSize])
+		k.ids[i] = engine.ID(body[i*idSize : (i+1)*idSize])
 	}
 	k.numbers, k.text = n, string(body[n*idSize:])
 	return nil
@@ -292,13 +292,13 @@ func (k *key) parseOther(body []byte) error {
 	switch {
 	case k.kind == kindLog && len(body) == 16:
 		k.seq = binary.BigEndian.Uint64(body[8:])
-		k.origin = core.Origin(binary.BigEndian.Uint64(body))
+		k.origin = engine.Origin(binary.BigEndian.Uint64(body))
 	case k.kind == kindUnknown && len(body) == 17:
-		k.event = core.Kind(body[0])
-		k.origin = core.Origin(binary.BigEndian.Uint64(body[1:]))
+		k.event = engine.Kind(body[0])
+		k.origin = engine.Origin(binary.BigEndian.Uint64(body[1:]))
 		k.seq = binary.BigEndian.Uint64(body[9:])
 	case (k.kind == kindPosition || k.kind == kindNodeKey) && len(body) == 8:
-		k.origin = core.Origin(binary.BigEndian.Uint64(body))
+		k.origin = engine.Origin(binary.BigEndian.Uint64(body))
 	case k.kind == kindName && len(body) >= 1 && (body[0] == spaceUser || body[0] == spaceRoom):
 		k.space, k.text = body[0], string(body[1:])
 	case k.kind == kindPublic:
@@ -321,7 +321,7 @@ func (k *key) parsePublic(body []byte) error {
 		case i < len(body) && body[i] == 0xFF:
 			name = append(name, 0)
 		case i < len(body) && body[i] == 1 && len(body)-i-1 == idSize:
-			k.ids[0], k.numbers, k.text = core.ID(body[i+1:]), 1, string(name)
+			k.ids[0], k.numbers, k.text = engine.ID(body[i+1:]), 1, string(name)
 			return nil
 		default:
 			return errKey

@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A log entry has one of two forms:
@@ -22,14 +22,14 @@ const (
 	pointerSize = 1 + 1 + 8 + idSize
 )
 
-func appendPointer(dst []byte, e *core.Event) []byte {
+func appendPointer(dst []byte, e *engine.Event) []byte {
 	dst = append(dst, entryPointer, byte(e.Kind))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(e.Stamp))
 	return append(dst, e.Room[:]...)
 }
 
 // appendPost builds the value of a post.
-func appendPost(dst []byte, e *core.Event) []byte {
+func appendPost(dst []byte, e *engine.Event) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, e.Seq)
 	return append(append(dst, e.User[:]...), e.Data...)
 }
@@ -37,23 +37,23 @@ func appendPost(dst []byte, e *core.Event) []byte {
 const postHeader = 8 + idSize
 
 // parsePost parses a value that appendPost has built. data aliases b.
-func parsePost(b []byte) (seq uint64, author core.ID, data []byte, err error) {
+func parsePost(b []byte) (seq uint64, author engine.ID, data []byte, err error) {
 	if len(b) < postHeader {
-		return 0, core.ID{}, nil, errRecord
+		return 0, engine.ID{}, nil, errRecord
 	}
-	return binary.BigEndian.Uint64(b), core.ID(b[8:postHeader]), b[postHeader:], nil
+	return binary.BigEndian.Uint64(b), engine.ID(b[8:postHeader]), b[postHeader:], nil
 }
 
 // parseEntry parses the value of a log entry. For an inline entry, e is the event; it aliases b.
-func parseEntry(b []byte) (head core.LogEntry, e *core.Event, err error) {
+func parseEntry(b []byte) (head engine.LogEntry, e *engine.Event, err error) {
 	switch {
 	case len(b) == pointerSize && b[0] == entryPointer:
-		head.Kind = core.Kind(b[1])
-		head.Stamp = core.Stamp(binary.BigEndian.Uint64(b[2:]))
-		head.Room = core.ID(b[10:])
+		head.Kind = engine.Kind(b[1])
+		head.Stamp = engine.Stamp(binary.BigEndian.Uint64(b[2:]))
+		head.Room = engine.ID(b[10:])
 		return head, nil, nil
 	case len(b) > 0 && b[0] == entryInline:
-		if e, err = core.ParseEvent(b[1:]); err != nil {
+		if e, err = engine.ParseEvent(b[1:]); err != nil {
 			return head, nil, fmt.Errorf("%w: %w", errRecord, err)
 		}
 		head.Seq, head.Kind, head.Stamp, head.Room = e.Seq, e.Kind, e.Stamp, e.Room
@@ -65,18 +65,18 @@ func parseEntry(b []byte) (head core.LogEntry, e *core.Event, err error) {
 var errLogGap = errors.New("an event is missing from the log")
 
 // Events implements engine.Log.
-func (s *Store) Events(origin core.Origin, after, through uint64) func(yield func(core.LogEntry, error) bool) {
-	return func(yield func(core.LogEntry, error) bool) {
+func (s *Store) Events(origin engine.Origin, after, through uint64) func(yield func(engine.LogEntry, error) bool) {
+	return func(yield func(engine.LogEntry, error) bool) {
 		if after >= through {
 			return
 		}
 		if err := s.events(origin, after, through, yield); err != nil {
-			yield(core.LogEntry{}, err)
+			yield(engine.LogEntry{}, err)
 		}
 	}
 }
 
-func (s *Store) events(origin core.Origin, after, through uint64, yield func(core.LogEntry, error) bool) error {
+func (s *Store) events(origin engine.Origin, after, through uint64, yield func(engine.LogEntry, error) bool) error {
 	it, err := s.iter(appendOrigin(nil, kindLog, origin))
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func (s *Store) events(origin core.Origin, after, through uint64, yield func(cor
 		if k.seq != want {
 			break
 		}
-		var e core.LogEntry
+		var e engine.LogEntry
 		if e, err = s.entry(origin, want, it.Value()); err != nil {
 			break
 		}
@@ -114,20 +114,20 @@ func (s *Store) events(origin core.Origin, after, through uint64, yield func(cor
 	return err
 }
 
-func (s *Store) entry(origin core.Origin, seq uint64, value []byte) (core.LogEntry, error) {
+func (s *Store) entry(origin engine.Origin, seq uint64, value []byte) (engine.LogEntry, error) {
 	head, _, err := parseEntry(value)
 	if err != nil {
 		return head, fmt.Errorf("log entry %s/%d: %w", origin, seq, err)
 	}
 	head.Seq = seq
 	h := head
-	head.Load = func() (*core.Event, error) { return s.loadEvent(origin, &h, value) }
+	head.Load = func() (*engine.Event, error) { return s.loadEvent(origin, &h, value) }
 	head.AppendBinary = func(dst []byte) ([]byte, error) { return s.appendEvent(dst, origin, &h, value) }
 	return head, nil
 }
 
 // loadEvent reads the content of a log entry.
-func (s *Store) loadEvent(origin core.Origin, head *core.LogEntry, value []byte) (e *core.Event, err error) {
+func (s *Store) loadEvent(origin engine.Origin, head *engine.LogEntry, value []byte) (e *engine.Event, err error) {
 	if value[0] == entryPointer {
 		e, err = s.loadPosted(origin, head)
 	} else {
@@ -140,7 +140,7 @@ func (s *Store) loadEvent(origin core.Origin, head *core.LogEntry, value []byte)
 }
 
 // appendEvent appends the binary form of the event that a log entry stands for.
-func (s *Store) appendEvent(dst []byte, origin core.Origin, head *core.LogEntry, value []byte) ([]byte, error) {
+func (s *Store) appendEvent(dst []byte, origin engine.Origin, head *engine.LogEntry, value []byte) ([]byte, error) {
 	if value[0] != entryPointer {
 		return append(dst, value[1:]...), nil
 	}
@@ -151,8 +151,8 @@ func (s *Store) appendEvent(dst []byte, origin core.Origin, head *core.LogEntry,
 	return e.AppendBinary(dst)
 }
 
-func (s *Store) loadPosted(origin core.Origin, head *core.LogEntry) (*core.Event, error) {
-	v, err := s.get(messageKey(head.Room, core.MakeID(head.Stamp, origin), subPost))
+func (s *Store) loadPosted(origin engine.Origin, head *engine.LogEntry) (*engine.Event, error) {
+	v, err := s.get(messageKey(head.Room, engine.MakeID(head.Stamp, origin), subPost))
 	if err != nil {
 		return nil, err
 	}
@@ -165,22 +165,22 @@ func (s *Store) loadPosted(origin core.Origin, head *core.LogEntry) (*core.Event
 	if err == nil && seq != head.Seq {
 		err = errRecord
 	}
-	return &core.Event{
+	return &engine.Event{
 		Origin: origin, Seq: head.Seq, Stamp: head.Stamp, Kind: head.Kind,
 		Room: head.Room, User: author, Data: data,
 	}, err
 }
 
 // logHead reads the head of one log entry.
-func (s *Store) logHead(origin core.Origin, seq uint64) (core.LogEntry, error) {
+func (s *Store) logHead(origin engine.Origin, seq uint64) (engine.LogEntry, error) {
 	v, err := orNotFound(s.get(logKey(origin, seq)))
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		if run, err := skipOver(s.view(), origin, seq); err == nil {
 			return placeholder(run, seq), nil
 		}
 	}
 	if err != nil {
-		return core.LogEntry{}, err
+		return engine.LogEntry{}, err
 	}
 	head, _, err := parseEntry(v)
 	head.Seq = seq
@@ -189,7 +189,7 @@ func (s *Store) logHead(origin core.Origin, seq uint64) (core.LogEntry, error) {
 
 // checkEnds returns an error if a log continues past its position (I2): the node would use a
 // sequence number twice.
-func (s *Store) checkEnds(said core.Position) error {
+func (s *Store) checkEnds(said engine.Position) error {
 	it, err := s.iter([]byte{kindLog})
 	if err != nil {
 		return err
@@ -210,13 +210,13 @@ func (s *Store) checkEnds(said core.Position) error {
 }
 
 // RoomOf implements engine.Pages.
-func (s *Store) RoomOf(id core.ID) (core.ID, error) {
+func (s *Store) RoomOf(id engine.ID) (engine.ID, error) {
 	if e, ok := s.cache.find(new(roomOfKey(id))); ok {
-		return e.value.(core.ID), nil
+		return e.value.(engine.ID), nil
 	}
 	head, err := s.entryOf(id)
-	if err == nil && head.Kind != core.KindPosted {
-		return core.ID{}, core.ErrNotFound
+	if err == nil && head.Kind != engine.KindPosted {
+		return engine.ID{}, engine.ErrNotFound
 	}
 	return head.Room, err
 }
@@ -224,7 +224,7 @@ func (s *Store) RoomOf(id core.ID) (core.ID, error) {
 // entryOf finds the head of an event's log entry. It needs no index, because the ID contains the origin
 // and the stamp, and the stamps of an origin rise with its sequence numbers. It reads the end of the log
 // from the disk: pages show a batch during its sync, before Position does.
-func (s *Store) entryOf(id core.ID) (head core.LogEntry, err error) {
+func (s *Store) entryOf(id engine.ID) (head engine.LogEntry, err error) {
 	last, err := orNotFound(s.get(originKey(kindPosition, id.Origin())))
 	if err != nil {
 		return head, err
@@ -236,7 +236,7 @@ func (s *Store) entryOf(id core.ID) (head core.LogEntry, err error) {
 		if err != nil {
 			return true
 		}
-		var h core.LogEntry
+		var h engine.LogEntry
 		h, err = s.logHead(id.Origin(), uint64(i)+1)
 		if h.Stamp == id.Stamp() {
 			head = h
@@ -244,14 +244,14 @@ func (s *Store) entryOf(id core.ID) (head core.LogEntry, err error) {
 		return h.Stamp >= id.Stamp()
 	})
 	if err == nil && head.Seq == 0 {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	return head, err
 }
 
 // readPosition reads the position: the last sequence number of each origin.
-func readPosition(r pebble.Reader) (core.Position, error) {
-	seqs := map[core.Origin]uint64{}
+func readPosition(r pebble.Reader) (engine.Position, error) {
+	seqs := map[engine.Origin]uint64{}
 	err := scanOf(r, []byte{kindPosition}, func(k key, v []byte) error {
 		if len(v) != 8 || binary.BigEndian.Uint64(v) == 0 {
 			return errRecord
@@ -259,5 +259,5 @@ func readPosition(r pebble.Reader) (core.Position, error) {
 		seqs[k.origin] = binary.BigEndian.Uint64(v)
 		return nil
 	})
-	return core.PositionOf(seqs), err
+	return engine.PositionOf(seqs), err
 }

@@ -3,7 +3,7 @@ package storage
 import (
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // In format 2 the log drops events that no view depends on. A run of them is one Skipped event, under
@@ -15,9 +15,9 @@ import (
 // packages need not know about runs.
 
 // skip returns the event that stands for first to last.
-func skip(o core.Origin, first, last uint64, stamp core.Stamp) *core.Event {
-	p := &core.Skipped{Earlier: last - first}
-	e := &core.Event{Origin: o, Seq: last, Stamp: stamp, Kind: core.KindSkipped, Payload: p, Data: emptyPayload}
+func skip(o engine.Origin, first, last uint64, stamp engine.Stamp) *engine.Event {
+	p := &engine.Skipped{Earlier: last - first}
+	e := &engine.Event{Origin: o, Seq: last, Stamp: stamp, Kind: engine.KindSkipped, Payload: p, Data: emptyPayload}
 	if first < last {
 		e.Data = must(encMode.Marshal(p))
 	}
@@ -27,16 +27,16 @@ func skip(o core.Origin, first, last uint64, stamp core.Stamp) *core.Event {
 var emptyPayload = must(encMode.Marshal(struct{}{}))
 
 // skipAfter returns the run that follows an event, with the lowest stamp. It is the same on all nodes.
-func skipAfter(o core.Origin, before mark, last uint64) *core.Event {
-	return skip(o, before.seq+1, last, before.stamp+core.Stamp(last-before.seq))
+func skipAfter(o engine.Origin, before mark, last uint64) *engine.Event {
+	return skip(o, before.seq+1, last, before.stamp+engine.Stamp(last-before.seq))
 }
 
 // firstSeq returns the first event that an event stands for.
-func firstSeq(e *core.Event) uint64 {
-	if e.Kind != core.KindSkipped {
+func firstSeq(e *engine.Event) uint64 {
+	if e.Kind != engine.KindSkipped {
 		return e.Seq
 	}
-	var p core.Skipped
+	var p engine.Skipped
 	if decodeRecord(e.Data, &p) != nil || p.Earlier >= e.Seq {
 		return e.Seq
 	}
@@ -44,7 +44,7 @@ func firstSeq(e *core.Event) uint64 {
 }
 
 // firstOfEntry is firstSeq for a log entry. e is nil for a pointer.
-func firstOfEntry(k *key, e *core.Event) uint64 {
+func firstOfEntry(k *key, e *engine.Event) uint64 {
 	if e == nil || e.Seq != k.seq {
 		return k.seq
 	}
@@ -52,11 +52,11 @@ func firstOfEntry(k *key, e *core.Event) uint64 {
 }
 
 func isSkip(entry []byte) bool {
-	return len(entry) > 2 && entry[0] == entryInline && core.Kind(entry[2]) == core.KindSkipped
+	return len(entry) > 2 && entry[0] == entryInline && engine.Kind(entry[2]) == engine.KindSkipped
 }
 
 // parseSkip returns the run of a log entry; nil for any other entry.
-func parseSkip(k *key, entry []byte) *core.Event {
+func parseSkip(k *key, entry []byte) *engine.Event {
 	if !isSkip(entry) {
 		return nil
 	}
@@ -68,7 +68,7 @@ func parseSkip(k *key, entry []byte) *core.Event {
 }
 
 // skipOver returns the run that has an event, or errLogGap.
-func skipOver(r pebble.Reader, o core.Origin, seq uint64) (run *core.Event, err error) {
+func skipOver(r pebble.Reader, o engine.Origin, seq uint64) (run *engine.Event, err error) {
 	it, err := iterOf(r, appendOrigin(nil, kindLog, o))
 	if err != nil {
 		return nil, err
@@ -85,11 +85,11 @@ func skipOver(r pebble.Reader, o core.Origin, seq uint64) (run *core.Event, err 
 }
 
 // placeholder returns one event of a run.
-func placeholder(run *core.Event, seq uint64) core.LogEntry {
-	stamp := run.Stamp - core.Stamp(run.Seq-seq)
-	return core.LogEntry{
-		Seq: seq, Stamp: stamp, Kind: core.KindSkipped,
-		Load:         func() (*core.Event, error) { return skip(run.Origin, seq, seq, stamp), nil },
+func placeholder(run *engine.Event, seq uint64) engine.LogEntry {
+	stamp := run.Stamp - engine.Stamp(run.Seq-seq)
+	return engine.LogEntry{
+		Seq: seq, Stamp: stamp, Kind: engine.KindSkipped,
+		Load:         func() (*engine.Event, error) { return skip(run.Origin, seq, seq, stamp), nil },
 		AppendBinary: func(dst []byte) ([]byte, error) { return skip(run.Origin, seq, seq, stamp).AppendBinary(dst) },
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // check compares a store's answers with the oracle's.
@@ -267,7 +266,7 @@ func (c *check) roomsOf() {
 
 // roomIndex checks that each of a user's rooms is in the right part of the index, and only there.
 func (c *check) roomIndex(user engine.ID, want []engine.Membership) {
-	got, err := c.s.OpenRoomsOf(user, engine.ID{}, core.RoomsPage)
+	got, err := c.s.OpenRoomsOf(user, engine.ID{}, engine.RoomsPage)
 	if c.s.writable() != nil && errors.Is(err, errors.ErrUnsupported) { // such a store cannot complete its index
 		return
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // One type is a prefix of another, so that a key without the separator would confuse them. The last
@@ -81,14 +80,14 @@ func (o *oracle) appData(room, message engine.ID) (data string, set bool) {
 
 // standing suspends, reinstates, links or unlinks one of the first two accounts.
 func (w *world) standing(o engine.Origin, at engine.Stamp) *engine.Event {
-	p := &engine.RecordSet{Type: core.Suspensions.Name, Value: "true"}
+	p := &engine.RecordSet{Type: engine.Suspensions.Name, Value: "true"}
 	switch w.apps.IntN(8) {
 	case 0:
 		p.Value = ""
 	case 1:
-		p.Type, p.Value = core.IdentityLinks.Name, `{"issuer":""}`
+		p.Type, p.Value = engine.IdentityLinks.Name, `{"issuer":""}`
 	case 2, 3, 4:
-		p.Type, p.Value = core.IdentityLinks.Name, worldLink
+		p.Type, p.Value = engine.IdentityLinks.Name, worldLink
 	}
 	return &engine.Event{Origin: o, Seq: uint64(len(w.logs[o]) + 1), Stamp: at, Kind: engine.KindRecordSet, User: w.users[w.apps.IntN(2)], Payload: p}
 }
@@ -103,7 +102,7 @@ func (o *oracle) suspended(user engine.ID) bool {
 			values[p.Type] = p.Value
 		}
 	}
-	return values[core.Suspensions.Name] != "" && values[core.IdentityLinks.Name] == worldLink
+	return values[engine.Suspensions.Name] != "" && values[engine.IdentityLinks.Name] == worldLink
 }
 
 // recordName identifies a record.
@@ -126,7 +125,7 @@ func (o *oracle) records() map[recordName]*engine.Event {
 			continue
 		}
 		gone := e.Room.IsZero() && !o.user(e.User).ended.IsZero() || !e.Room.IsZero() && o.released(e.Room, p.Message)
-		if !gone || p.Type == engine.RecordRoomSuccessor || p.Type == core.IdentityLinks.Name {
+		if !gone || p.Type == engine.RecordRoomSuccessor || p.Type == engine.IdentityLinks.Name {
 			last[nameOfRecord(e)] = e
 		}
 	}
@@ -158,7 +157,7 @@ func (c *check) records(r engine.RecordReader) {
 			return cmp.Or(cmp.Compare(a.Type, b.Type), a.Message.Compare(b.Message), cmp.Compare(a.Key, b.Key))
 		})
 		var got []engine.RecordSet
-		for _, typ := range slices.Sorted(slices.Values(append(worldRecordTypes, engine.RecordMessageData, engine.RecordRoomData, core.Suspensions.Name, core.IdentityLinks.Name))) {
+		for _, typ := range slices.Sorted(slices.Values(append(worldRecordTypes, engine.RecordMessageData, engine.RecordRoomData, engine.Suspensions.Name, engine.IdentityLinks.Name))) {
 			list, err := r.Records(owner, typ)
 			c.same("error of records", err, error(nil), nil)
 			got = append(got, list...)

@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The format is the version of everything in keys.go, and of how views are derived from events of
@@ -62,7 +62,7 @@ func Open(dir string, opts Options) (*Store, error) {
 		s.guard.damage = s.damage
 		s.reads.damage = s.damage
 	}
-	s.engineActivity = core.NewActivitySource(activityIndex{s})
+	s.engineActivity = engine.NewActivitySource(activityIndex{s})
 	s.stall.memtable = opts.shares().memtable
 	if opts.access == toDerive {
 		s.stall.memtable = 2 * scratchMemtable / stallMemtables
@@ -132,7 +132,7 @@ func (s *Store) openFiles(dir string, opts Options) (err error) {
 		return err
 	}
 	s.cache.damage = s.damage
-	s.engineParts = core.NewParts(partCache{s.cache, s})
+	s.engineParts = engine.NewParts(partCache{s.cache, s})
 	if !s.readOnly {
 		if err := errors.Join(removeTempDirs(opts.FS, dir), dropOldBallast(opts.FS, dir), roomToOpen(opts.FS, dir)); err != nil {
 			return err
@@ -256,7 +256,7 @@ func (s *Store) identify(random io.Reader) error {
 	if len(o) != 8 || binary.BigEndian.Uint64(o) == 0 {
 		return fmt.Errorf("%w: the node's id is missing", ErrDamaged)
 	}
-	s.origin = core.Origin(binary.BigEndian.Uint64(o))
+	s.origin = engine.Origin(binary.BigEndian.Uint64(o))
 	return nil
 }
 
@@ -266,7 +266,7 @@ func (s *Store) create(random io.Reader) error {
 		if _, err := io.ReadFull(random, o[:]); err != nil {
 			return fmt.Errorf("make the node's id: %w", err)
 		}
-		s.origin = core.Origin(binary.BigEndian.Uint64(o[:]))
+		s.origin = engine.Origin(binary.BigEndian.Uint64(o[:]))
 	}
 	b := s.db.NewBatch()
 	defer b.Close()
@@ -297,13 +297,13 @@ func (s *Store) load() error {
 }
 
 func (s *Store) readHeads() (h heads, err error) {
-	h.stamps, h.ends, h.nonceGaps = map[core.Origin]core.Stamp{}, newRoomEnds(), map[core.ID]keyGap{}
+	h.stamps, h.ends, h.nonceGaps = map[engine.Origin]engine.Stamp{}, newRoomEnds(), map[engine.ID]keyGap{}
 	if h.position, err = readPosition(s.view()); err != nil {
 		return h, err
 	}
 	for o, seq := range h.position.All() {
 		head, err := s.logHead(o, seq)
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			err = errLogGap
 		}
 		if err != nil {

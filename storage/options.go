@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Options configure a store. The zero value has good defaults.
@@ -33,9 +33,9 @@ type Options struct {
 	// Open or installs a snapshot. It must not use the store.
 	Progress func(step string)
 
-	restoring bool                 // set by a Restoration
-	unknown   func(core.Kind) bool // for tests, which simulate an older version: event kinds to treat as unknown
-	batch     int                  // for tests: replaces repairBatch
+	restoring bool                   // set by a Restoration
+	unknown   func(engine.Kind) bool // for tests, which simulate an older version: event kinds to treat as unknown
+	batch     int                    // for tests: replaces repairBatch
 	access    access
 	lose      bool // a rebuild may leave out what is lost
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // No index leads from a user to their reactions, or to the rooms that they have named: it would cost every
@@ -12,7 +12,7 @@ import (
 
 // EachReaction calls fn for the reactions to a message or, if that is zero, to all messages of a room. If
 // the room is zero too, it covers all rooms. Deleted messages and rooms are included.
-func (s *Store) EachReaction(ctx context.Context, room, message core.ID, fn func(of core.MessageRef, user core.ID, emoji string)) error {
+func (s *Store) EachReaction(ctx context.Context, room, message engine.ID, fn func(of engine.MessageRef, user engine.ID, emoji string)) error {
 	prefix := []byte{kindReaction}
 	if !message.IsZero() {
 		prefix = appendIDs(nil, kindReaction, room, message)
@@ -22,20 +22,20 @@ func (s *Store) EachReaction(ctx context.Context, room, message core.ID, fn func
 	return s.scan(prefix, func(k key, v []byte) error {
 		r, err := parseReaction(v)
 		if r.on {
-			fn(core.MessageRef{Room: k.ids[0], Message: k.ids[1]}, k.ids[2], k.text)
+			fn(engine.MessageRef{Room: k.ids[0], Message: k.ids[1]}, k.ids[2], k.text)
 		}
 		return errors.Join(err, ctx.Err())
 	})
 }
 
 // RoomsSetBy calls fn for each room whose present name, title, topic or avatar a user has set.
-func (s *Store) RoomsSetBy(ctx context.Context, user core.ID, fn func(room core.ID, name, title, topic, avatar bool)) error {
+func (s *Store) RoomsSetBy(ctx context.Context, user engine.ID, fn func(room engine.ID, name, title, topic, avatar bool)) error {
 	return s.scan([]byte{kindRoom}, func(k key, v []byte) (err error) {
 		var r roomRecord
 		if err := decodeRecord(v, &r); err != nil || !r.exists() {
 			return err
 		}
-		by := func(version core.ID) bool {
+		by := func(version engine.ID) bool {
 			if version == r.Created {
 				return r.By == user
 			}
@@ -53,20 +53,20 @@ func (s *Store) RoomsSetBy(ctx context.Context, user core.ID, fn func(room core.
 }
 
 // actorOf returns the User of an event.
-func (s *Store) actorOf(id core.ID) (core.ID, error) {
+func (s *Store) actorOf(id engine.ID) (engine.ID, error) {
 	head, err := s.entryOf(id)
 	if err != nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	for entry, err := range s.Events(id.Origin(), head.Seq-1, head.Seq) {
 		if err != nil {
-			return core.ID{}, err
+			return engine.ID{}, err
 		}
 		e, err := entry.Load()
 		if err != nil {
-			return core.ID{}, err
+			return engine.ID{}, err
 		}
 		return e.User, nil
 	}
-	return core.ID{}, core.ErrNotFound
+	return engine.ID{}, engine.ErrNotFound
 }

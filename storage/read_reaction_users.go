@@ -1,15 +1,15 @@
 package storage
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // ReactionUsers lists who has reacted to a message, by emoji. It stops after limit reactions, removed
 // ones included.
-func (s *Store) ReactionUsers(room, message core.ID, limit int) (map[string][]core.ID, error) {
+func (s *Store) ReactionUsers(room, message engine.ID, limit int) (map[string][]engine.ID, error) {
 	it, err := s.iter(appendIDs(nil, kindReaction, room, message))
 	if err != nil {
 		return nil, err
 	}
-	users, scan := map[string][]core.ID{}, reactorScan{it: it}
+	users, scan := map[string][]engine.ID{}, reactorScan{it: it}
 	for found := it.First(); found && limit > 0; found, limit = it.Next(), limit-1 {
 		k, err := parseKey(it.Key())
 		if err != nil {

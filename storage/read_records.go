@@ -5,12 +5,12 @@ import (
 	"context"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // EachRecord calls fn for the records of a user, or of a room and its messages. With a zero owner it covers
 // all owners, the server first. It seeks past the types that are not wanted, and past keys without the prefix.
-func (s *Store) EachRecord(ctx context.Context, owner core.ID, keyPrefix string, wanted func(typ string) bool, fn func(owner core.ID, r *core.RecordSet) error) error {
+func (s *Store) EachRecord(ctx context.Context, owner engine.ID, keyPrefix string, wanted func(typ string) bool, fn func(owner engine.ID, r *engine.RecordSet) error) error {
 	prefix := []byte{kindRecord}
 	if !owner.IsZero() {
 		prefix = appendIDs(nil, kindRecord, owner)
@@ -24,10 +24,10 @@ func (s *Store) EachRecord(ctx context.Context, owner core.ID, keyPrefix string,
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return done(it, err)
 		}
-		owner := core.ID(it.Key()[1:])
+		owner := engine.ID(it.Key()[1:])
 		switch {
 		case removed || !wanted(p.Type):
-			p = core.RecordSet{Type: p.Type + removedType}
+			p = engine.RecordSet{Type: p.Type + removedType}
 		case p.Key < keyPrefix:
 			p.Key = keyPrefix
 		case !strings.HasPrefix(p.Key, keyPrefix):

@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Rebuild derives all views from the log again, into new tables. These replace everything that
@@ -159,8 +159,8 @@ func (b *rebuild) deriveAll() (err error) {
 
 // derive derives the views of one origin's events again: of all, or of those before the first lost
 // one.
-func (b *rebuild) derive(o core.Origin) error {
-	last := core.Stamp(0)
+func (b *rebuild) derive(o engine.Origin) error {
+	last := engine.Stamp(0)
 	for seq := uint64(1); seq <= b.logRecovery.ends[o]; seq++ {
 		if b.report.Events%stride == 0 {
 			if err := b.ctx.Err(); err != nil {
@@ -190,15 +190,15 @@ func (b *rebuild) derive(o core.Origin) error {
 
 // lostEvent returns the event that takes the place of a lost one. Stamps rise by at least one from
 // event to event, so there is always room for its own.
-func lostEvent(o core.Origin, seq uint64, last core.Stamp, known *core.Event) *core.Event {
-	e := &core.Event{Origin: o, Seq: seq, Stamp: last + 1, Kind: core.KindLost}
+func lostEvent(o engine.Origin, seq uint64, last engine.Stamp, known *engine.Event) *engine.Event {
+	e := &engine.Event{Origin: o, Seq: seq, Stamp: last + 1, Kind: engine.KindLost}
 	if known != nil && known.Stamp > last {
 		e.Stamp, e.Room = known.Stamp, known.Room
 	}
 	return e
 }
 
-func (b *rebuild) noteLoss(e *core.Event, code Code, why error) {
+func (b *rebuild) noteLoss(e *engine.Event, code Code, why error) {
 	l := Loss{Code: code, Origin: e.Origin.String(), First: e.Seq, Last: e.Seq, What: textOf(why)}
 	if !b.mark {
 		l.Last = b.logRecovery.ends[e.Origin]
@@ -228,7 +228,7 @@ func (b *rebuild) local() (list []keyValue, err error) {
 		case k.text == localErased:
 			return nil // old tables may have brought text back
 		case k.text == localOrigin && len(v) == 8 && binary.BigEndian.Uint64(v) != 0:
-			b.s.origin = core.Origin(binary.BigEndian.Uint64(v))
+			b.s.origin = engine.Origin(binary.BigEndian.Uint64(v))
 		case k.text == localFormat:
 			n, err := parseCount(v)
 			format = err == nil && knownFormat(n)
@@ -266,7 +266,7 @@ func (b *rebuild) scanLocal(fn func(k key, value []byte) error) error {
 	return nil
 }
 
-func (b *rebuild) lost(o core.Origin) bool {
+func (b *rebuild) lost(o engine.Origin) bool {
 	for _, l := range b.report.Lost {
 		if l.Origin == o.String() {
 			return true
@@ -288,7 +288,7 @@ func (b *rebuild) renew(list []keyValue) error {
 			}
 		}
 		list[i].value = o
-		b.newNode = core.Origin(binary.BigEndian.Uint64(o)).String()
+		b.newNode = engine.Origin(binary.BigEndian.Uint64(o)).String()
 	}
 	return nil
 }

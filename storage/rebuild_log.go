@@ -9,7 +9,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // logRecovery reads the log of a store that may be damaged. It looks up each event by itself, so
@@ -17,9 +17,9 @@ import (
 type logRecovery struct {
 	s           *Store
 	ctx         context.Context
-	ends        map[core.Origin]uint64 // the last sequence number that any key mentions
-	hasPosition map[core.Origin]bool   // origins whose position could be read
-	unlogged    map[eventRef]core.MessageRef
+	ends        map[engine.Origin]uint64 // the last sequence number that any key mentions
+	hasPosition map[engine.Origin]bool   // origins whose position could be read
+	unlogged    map[eventRef]engine.MessageRef
 	incomplete  bool         // a part of the log or of the messages cannot be read
 	tables      []*loneTable // newest first
 	recovered   uint64
@@ -27,7 +27,7 @@ type logRecovery struct {
 
 // recoverLog finds out where each log ends, and which messages have lost their log entry.
 func (s *Store) recoverLog(ctx context.Context) (*logRecovery, error) {
-	v := &logRecovery{s: s, ctx: ctx, ends: map[core.Origin]uint64{}, hasPosition: map[core.Origin]bool{}, unlogged: map[eventRef]core.MessageRef{}}
+	v := &logRecovery{s: s, ctx: ctx, ends: map[engine.Origin]uint64{}, hasPosition: map[engine.Origin]bool{}, unlogged: map[eventRef]engine.MessageRef{}}
 	var err error
 	if v.tables, err = s.loneTables(); err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (v *logRecovery) addPost(k *key, value []byte) error {
 	if len(v.unlogged) == maxUnlogged {
 		return fmt.Errorf("%w: more than %d messages are not in the log", ErrDamaged, maxUnlogged)
 	}
-	v.unlogged[eventRef{id.Origin(), seq}] = core.MessageRef{Room: k.ids[0], Message: id}
+	v.unlogged[eventRef{id.Origin(), seq}] = engine.MessageRef{Room: k.ids[0], Message: id}
 	return nil
 }
 
@@ -144,16 +144,16 @@ func (v *logRecovery) add(keys *int, raw, value []byte, fn func(k *key, value []
 	return fn(&k, value)
 }
 
-func (v *logRecovery) origins() []core.Origin { return slices.Sorted(maps.Keys(v.ends)) }
+func (v *logRecovery) origins() []engine.Origin { return slices.Sorted(maps.Keys(v.ends)) }
 
 // sure reports that no event at the end of an origin's log can have been lost unnoticed.
-func (v *logRecovery) sure(o core.Origin) bool {
+func (v *logRecovery) sure(o engine.Origin) bool {
 	return v.hasPosition[o] || !v.incomplete && v.ends[o] == 0
 }
 
 // event reads one event with its payload. If it cannot, code and why explain the reason, and e has
 // the stamp and room of a lost message, if they are known.
-func (v *logRecovery) event(o core.Origin, seq uint64) (e *core.Event, code Code, why error) {
+func (v *logRecovery) event(o engine.Origin, seq uint64) (e *engine.Event, code Code, why error) {
 	k := key{kind: kindLog, origin: o, seq: seq}
 	value, err := v.get(k.build())
 	code = CodeLogGap
@@ -162,7 +162,7 @@ func (v *logRecovery) event(o core.Origin, seq uint64) (e *core.Event, code Code
 			return skip(o, seq, e.Seq, e.Stamp), "", nil
 		}
 	}
-	var head core.LogEntry
+	var head engine.LogEntry
 	if err == nil {
 		code = CodeLogMalformed
 		head, e, err = readEntry(&k, value)
@@ -173,7 +173,7 @@ func (v *logRecovery) event(o core.Origin, seq uint64) (e *core.Event, code Code
 			return nil, code, err
 		}
 		v.recovered++
-		head, e = core.LogEntry{Kind: core.KindPosted, Stamp: ref.Message.Stamp(), Room: ref.Room}, nil
+		head, e = engine.LogEntry{Kind: engine.KindPosted, Stamp: ref.Message.Stamp(), Room: ref.Room}, nil
 	}
 	if e != nil {
 		if v.s.DecodePayload(e) != nil {
@@ -185,9 +185,9 @@ func (v *logRecovery) event(o core.Origin, seq uint64) (e *core.Event, code Code
 	return v.post(o, &head)
 }
 
-func (v *logRecovery) post(o core.Origin, head *core.LogEntry) (*core.Event, Code, error) {
-	lost := &core.Event{Stamp: head.Stamp, Room: head.Room}
-	k := messageKey(head.Room, core.MakeID(head.Stamp, o), subPost)
+func (v *logRecovery) post(o engine.Origin, head *engine.LogEntry) (*engine.Event, Code, error) {
+	lost := &engine.Event{Stamp: head.Stamp, Room: head.Room}
+	k := messageKey(head.Room, engine.MakeID(head.Stamp, o), subPost)
 	value, err := v.get(k)
 	if err == nil && value == nil {
 		err = fmt.Errorf("there is no message %s", keyText(k))
@@ -199,7 +199,7 @@ func (v *logRecovery) post(o core.Origin, head *core.LogEntry) (*core.Event, Cod
 	if err == nil && seq != head.Seq {
 		return lost, CodeLogDangling, fmt.Errorf("the message %s says that it is event %d", keyText(k), seq)
 	}
-	e := &core.Event{Origin: o, Seq: head.Seq, Stamp: head.Stamp, Kind: head.Kind, Room: head.Room, User: author, Data: data}
+	e := &engine.Event{Origin: o, Seq: head.Seq, Stamp: head.Stamp, Kind: head.Kind, Room: head.Room, User: author, Data: data}
 	if err == nil {
 		err = decodePayload(e)
 	}

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Recovered is what can still be read of a damaged store. It is open for reading only.
@@ -33,7 +33,7 @@ func OpenRecovered(ctx context.Context, dir string, opts Options, progress func(
 	s.adopt(b.scratch.heads)
 	s.readOnly = true
 	if o, err := damaged.get(localKey(localOrigin)); err == nil && len(o) == 8 {
-		s.origin = core.Origin(binary.BigEndian.Uint64(o))
+		s.origin = engine.Origin(binary.BigEndian.Uint64(o))
 	}
 	return &Recovered{s, b.report, b}, nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // scratch is a temporary store in a directory inside the data directory. A check and a rebuild
@@ -93,8 +93,8 @@ func (c *scratch) open() (err error) {
 }
 
 // do calls what with an event and the present batch.
-func (c *scratch) do(e *core.Event, what func(t *Tx, e *core.Event)) error {
-	if e.Kind == core.KindExpired { // it looks at every key of its batch
+func (c *scratch) do(e *engine.Event, what func(t *Tx, e *engine.Event)) error {
+	if e.Kind == engine.KindExpired { // it looks at every key of its batch
 		if err := c.flush(); err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // loneTable is a table that is read without Pebble's other tables. It finds only keys that are
@@ -109,7 +109,7 @@ func isSet(kind pebble.InternalKeyKind) bool {
 // each calls fn for the positions, log entries or messages in the table, and continues behind each damaged block.
 func (t *loneTable) each(v *logRecovery, kind byte, fn func(k *key, value []byte) error) error {
 	from := map[byte][]byte{
-		kindPosition: originKey(kindPosition, 0), kindLog: logKey(0, 0), kindMessage: messageKey(core.ID{}, core.ID{}, subPost),
+		kindPosition: originKey(kindPosition, 0), kindLog: logKey(0, 0), kindMessage: messageKey(engine.ID{}, engine.ID{}, subPost),
 	}[kind]
 	_, upper := bounds([]byte{kind})
 	if compare(from, t.first) < 0 {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The room index divides each user's rooms into open and archived ones, so that a support agent's closed
@@ -23,19 +23,19 @@ const (
 )
 
 // archivedBy returns the event that has archived the room, or zero.
-func (r *roomRecord) archivedBy() core.ID {
+func (r *roomRecord) archivedBy() engine.ID {
 	if r.Archived.get() {
 		return r.Archived.Version
 	}
-	return core.ID{}
+	return engine.ID{}
 }
 
-func (t *Tx) setRoomIndex(room, archivedBy, user core.ID, role core.Role) error {
+func (t *Tx) setRoomIndex(room, archivedBy, user engine.ID, role engine.Role) error {
 	k := threadKey(indexOpenRoom, user, room)
 	if !archivedBy.IsZero() {
 		k = threadKey(indexArchivedRoom, user, archivedBy, room)
 	}
-	if role == core.RoleNone {
+	if role == engine.RoleNone {
 		return t.del(k)
 	}
 	return t.set(k, []byte{byte(role)})
@@ -43,11 +43,11 @@ func (t *Tx) setRoomIndex(room, archivedBy, user core.ID, role core.Role) error 
 
 // indexedRoom is what a batch knows about a room whose members it has changed.
 type indexedRoom struct {
-	archivedBy core.ID
-	changed    []core.ID // users, whom a scan of the disk may not find
+	archivedBy engine.ID
+	changed    []engine.ID // users, whom a scan of the disk may not find
 }
 
-func (t *Tx) indexMember(room, user core.ID, role core.Role) error {
+func (t *Tx) indexMember(room, user engine.ID, role engine.Role) error {
 	known := t.indexedRooms[room]
 	if known == nil {
 		r, err := readRoomRecord(t, room)
@@ -55,7 +55,7 @@ func (t *Tx) indexMember(room, user core.ID, role core.Role) error {
 			return err
 		}
 		if t.indexedRooms == nil {
-			t.indexedRooms = map[core.ID]*indexedRoom{}
+			t.indexedRooms = map[engine.ID]*indexedRoom{}
 		}
 		known = &indexedRoom{archivedBy: r.archivedBy()}
 		t.indexedRooms[room] = known
@@ -65,15 +65,15 @@ func (t *Tx) indexMember(room, user core.ID, role core.Role) error {
 }
 
 // moveInIndex moves the entries of a room's members after a change of archivedBy.
-func (t *Tx) moveInIndex(room, before, after core.ID) error {
+func (t *Tx) moveInIndex(room, before, after engine.ID) error {
 	if before == after {
 		return nil
 	}
-	move := func(user core.ID, role core.Role) error {
-		t.invalidate(core.About(core.AboutRoomsOf, user, core.ID{}))
-		return errors.Join(t.setRoomIndex(room, before, user, core.RoleNone), t.setRoomIndex(room, after, user, role))
+	move := func(user engine.ID, role engine.Role) error {
+		t.invalidate(engine.About(engine.AboutRoomsOf, user, engine.ID{}))
+		return errors.Join(t.setRoomIndex(room, before, user, engine.RoleNone), t.setRoomIndex(room, after, user, role))
 	}
-	err := t.s.memberships(kindRoomMember, room, core.ID{}, func(m core.Membership) (bool, error) { return true, move(m.Room, m.Role) })
+	err := t.s.memberships(kindRoomMember, room, engine.ID{}, func(m engine.Membership) (bool, error) { return true, move(m.Room, m.Role) })
 	known := t.indexedRooms[room]
 	if err != nil || known == nil {
 		return err
@@ -98,7 +98,7 @@ func (r *viewRepair) indexRoom(k key, v []byte) error {
 }
 
 // roomIndex opens a user's part of the index.
-func (s *Store) roomIndex(kind byte, user core.ID) (*iterator, error) {
+func (s *Store) roomIndex(kind byte, user engine.ID) (*iterator, error) {
 	if !s.roomsIndexed.Load() {
 		return nil, errors.ErrUnsupported
 	}
@@ -107,32 +107,32 @@ func (s *Store) roomIndex(kind byte, user core.ID) (*iterator, error) {
 
 // OpenRoomsOf is RoomsOf without archived rooms. It returns errors.ErrUnsupported if the store is read-only,
 // or has not indexed what another version wrote.
-func (s *Store) OpenRoomsOf(user, after core.ID, limit int) ([]core.Membership, error) {
+func (s *Store) OpenRoomsOf(user, after engine.ID, limit int) ([]engine.Membership, error) {
 	return s.roomsPage(aboutOpenRoomsPage, s.readOpenRooms, user, after, limit)
 }
 
 // These name the cache entries of roomsPage. Their tag is AboutRoomsOf.
-const aboutRoomsPage, aboutOpenRoomsPage core.SubjectKind = 'a', 'o'
+const aboutRoomsPage, aboutOpenRoomsPage engine.SubjectKind = 'a', 'o'
 
 // roomsPage caches the pages in which the engine reads all rooms of a user.
-func (s *Store) roomsPage(kind core.SubjectKind, read func(user, after core.ID, limit int) ([]core.Membership, error), user, after core.ID, limit int) ([]core.Membership, error) {
-	if limit != core.RoomsPage {
+func (s *Store) roomsPage(kind engine.SubjectKind, read func(user, after engine.ID, limit int) ([]engine.Membership, error), user, after engine.ID, limit int) ([]engine.Membership, error) {
+	if limit != engine.RoomsPage {
 		return read(user, after, limit)
 	}
-	tag := core.About(core.AboutRoomsOf, user, core.ID{})
-	list, err := cached(s.cache, core.About(kind, user, after), tag, tag, 0, func() ([]core.Membership, error) {
+	tag := engine.About(engine.AboutRoomsOf, user, engine.ID{})
+	list, err := cached(s.cache, engine.About(kind, user, after), tag, tag, 0, func() ([]engine.Membership, error) {
 		return read(user, after, limit)
 	})
 	return slices.Clone(list), err
 }
 
-func (s *Store) readOpenRooms(user, after core.ID, limit int) (list []core.Membership, err error) {
+func (s *Store) readOpenRooms(user, after engine.ID, limit int) (list []engine.Membership, err error) {
 	it, err := s.roomIndex(indexOpenRoom, user)
 	if err != nil {
 		return nil, err
 	}
 	for ok := it.SeekGE(threadKey(indexOpenRoom, user, after)); ok && err == nil && len(list) < limit; ok = it.Next() {
-		m := core.Membership{Room: lastID(it.Key())}
+		m := engine.Membership{Room: lastID(it.Key())}
 		if m.Role, err = parseRole(it.Value()); err == nil && m.Room != after {
 			list, err = s.appendRoom(list, m)
 		}
@@ -142,14 +142,14 @@ func (s *Store) readOpenRooms(user, after core.ID, limit int) (list []core.Membe
 
 // ArchivedRoomsOf yields a user's archived rooms, each with the ID of the event that archived it, the latest first.
 // They may include deleted ones. Its errors are those of OpenRoomsOf and of yield.
-func (s *Store) ArchivedRoomsOf(user core.ID, yield func(m core.Membership, event core.ID) (more bool, err error)) error {
+func (s *Store) ArchivedRoomsOf(user engine.ID, yield func(m engine.Membership, event engine.ID) (more bool, err error)) error {
 	it, err := s.roomIndex(indexArchivedRoom, user)
 	if err != nil {
 		return err
 	}
 	for more := it.Last(); more && err == nil; more = more && it.Prev() {
 		k := it.Key()
-		m := core.Membership{Room: lastID(k)}
+		m := engine.Membership{Room: lastID(k)}
 		if m.Role, err = parseRole(it.Value()); err == nil {
 			more, err = yield(m, lastID(k[:len(k)-idSize]))
 		}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -18,8 +18,8 @@ const (
 )
 
 // Search implements engine.Searcher.
-func (s *Store) Search(ctx context.Context, q *core.SearchQuery, reader core.ID) (core.SearchPage, error) {
-	page := core.SearchPage{Items: []core.SearchResult{}}
+func (s *Store) Search(ctx context.Context, q *engine.SearchQuery, reader engine.ID) (engine.SearchPage, error) {
+	page := engine.SearchPage{Items: []engine.SearchResult{}}
 	query := search.Compile(q)
 	x := s.indexer.Load()
 	if x == nil {
@@ -52,10 +52,10 @@ type finder struct {
 	s      *Store
 	ctx    context.Context
 	query  *search.Query
-	q      *core.SearchQuery
-	reader core.ID
-	page   *core.SearchPage
-	first  core.Stamp // the highest that a result may have
+	q      *engine.SearchQuery
+	reader engine.ID
+	page   *engine.SearchPage
+	first  engine.Stamp // the highest that a result may have
 	next   []candidate
 	read   int // candidates
 }
@@ -85,7 +85,7 @@ func (f *finder) run(c *search.Candidates) error {
 }
 
 // spent reports whether the search has cost enough, and got anywhere.
-func (f *finder) spent(c *search.Candidates, at core.Stamp) bool {
+func (f *finder) spent(c *search.Candidates, at engine.Stamp) bool {
 	return at < f.first && (f.read >= searchReads || c.Cost > searchIndex || f.query.Cost > searchText)
 }
 
@@ -96,14 +96,14 @@ func (f *finder) batch(limit int) int {
 }
 
 // stop ends a page. Messages up to a stamp have not been matched; 0: all have.
-func (f *finder) stop(limit int, at core.Stamp) error {
-	slices.SortFunc(f.page.Items, func(a, b core.SearchResult) int { return b.ID.Compare(a.ID) })
+func (f *finder) stop(limit int, at engine.Stamp) error {
+	slices.SortFunc(f.page.Items, func(a, b engine.SearchResult) int { return b.ID.Compare(a.ID) })
 	switch {
 	case len(f.page.Items) > limit:
 		f.page.Items = f.page.Items[:limit]
 		f.page.Next = new(f.page.Items[limit-1].ID)
 	case at > 0:
-		f.page.Next = new(core.MakeID(at+1, 0))
+		f.page.Next = new(engine.MakeID(at+1, 0))
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (f *finder) take(c *search.Candidates, n int) error {
 
 // matchTaken matches the candidates that were read, until the page is full or has cost enough. It
 // returns the stamp of the first one that is left, or 0.
-func (f *finder) matchTaken(limit int) (left core.Stamp, err error) {
+func (f *finder) matchTaken(limit int) (left engine.Stamp, err error) {
 	f.page.Items = slices.Grow(f.page.Items, min(len(f.next), limit+1-len(f.page.Items)))
 	for i := range f.next {
 		c := &f.next[i]
@@ -146,7 +146,7 @@ func (f *finder) matchTaken(limit int) (left core.Stamp, err error) {
 	return 0, nil
 }
 
-func (f *finder) match(m *core.Message) error {
+func (f *finder) match(m *engine.Message) error {
 	if m.ID.Compare(f.q.After) <= 0 || !f.q.Before.IsZero() && m.ID.Compare(f.q.Before) >= 0 {
 		return nil
 	}
@@ -155,6 +155,6 @@ func (f *finder) match(m *core.Message) error {
 		return nil
 	}
 	shown, err := f.s.showFound(m, f.reader)
-	f.page.Items = append(f.page.Items, core.SearchResult{Message: shown, Marks: marks, MatchedFiles: files})
+	f.page.Items = append(f.page.Items, engine.SearchResult{Message: shown, Marks: marks, MatchedFiles: files})
 	return err
 }

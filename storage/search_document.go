@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -14,7 +14,7 @@ import (
 // it first needs them.
 type documentReader struct {
 	s      *Store
-	origin core.Origin
+	origin engine.Origin
 	log    *pebble.Iterator
 	parts  *prober
 	at     uint64 // the sequence number of the log's current entry; 0: none yet
@@ -78,19 +78,19 @@ func (r *documentReader) close(err error) error {
 
 // documentOf returns what to index of a log entry, if anything. What cannot be read is a finding of
 // Check, and no reason to find nothing else.
-func documentOf(origin core.Origin, entry []byte, parts *prober) *search.Document {
+func documentOf(origin engine.Origin, entry []byte, parts *prober) *search.Document {
 	head, e, err := parseEntry(entry)
 	if err != nil {
 		return nil
 	}
-	if head.Kind != core.KindPosted {
+	if head.Kind != engine.KindPosted {
 		edit := editOf(e)
 		if edit == nil {
 			return nil
 		}
 		m := &message{room: e.Room, id: edit.Message, edited: edit}
 		if !m.probe(parts, subPost) {
-			m.author, m.posted = e.User, &core.Posted{}
+			m.author, m.posted = e.User, &engine.Posted{}
 		}
 		if len(m.posted.Files) > 0 && strings.TrimSpace(edit.Body) == "" {
 			// An edit that has lost and is erased gets no file names: no later erasure would look at it.
@@ -100,7 +100,7 @@ func documentOf(origin core.Origin, entry []byte, parts *prober) *search.Documen
 		}
 		return m.document()
 	}
-	m := &message{room: head.Room, id: core.MakeID(head.Stamp, origin)}
+	m := &message{room: head.Room, id: engine.MakeID(head.Stamp, origin)}
 	if !m.probe(parts, subPost) {
 		return nil
 	}
@@ -111,9 +111,9 @@ func documentOf(origin core.Origin, entry []byte, parts *prober) *search.Documen
 }
 
 // editOf returns the payload of an edit, and nil for other events.
-func editOf(e *core.Event) *core.Edited {
-	p := &core.Edited{}
-	if e == nil || e.Kind != core.KindEdited || decodeRecord(e.Data, p) != nil {
+func editOf(e *engine.Event) *engine.Edited {
+	p := &engine.Edited{}
+	if e == nil || e.Kind != engine.KindEdited || decodeRecord(e.Data, p) != nil {
 		return nil
 	}
 	return p

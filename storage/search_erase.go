@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/sstable"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -25,7 +25,7 @@ const (
 )
 
 // markStale marks the block of an event. The value tells this mark from an earlier one.
-func (t *Tx) markStale(o core.Origin, seq uint64) {
+func (t *Tx) markStale(o engine.Origin, seq uint64) {
 	if t.s.scratch {
 		return
 	}
@@ -34,10 +34,10 @@ func (t *Tx) markStale(o core.Origin, seq uint64) {
 }
 
 // staleMarks has the first events of the marked blocks of each origin, in order.
-type staleMarks map[core.Origin][]uint64
+type staleMarks map[engine.Origin][]uint64
 
 // within reports whether a marked block has events that to covers and from does not.
-func (m staleMarks) within(from, to core.Position) bool {
+func (m staleMarks) within(from, to engine.Position) bool {
 	for o, last := range to.All() {
 		next := from.Seq(o) + 1
 		i, _ := slices.BinarySearch(m[o], next-next%staleBlock)
@@ -55,7 +55,7 @@ func (x *eraser) eraseIndex() error {
 		if len(name) != 16 {
 			return errKey
 		}
-		o := core.Origin(binary.BigEndian.Uint64(name))
+		o := engine.Origin(binary.BigEndian.Uint64(name))
 		marks[o], stored = append(marks[o], binary.BigEndian.Uint64(name[8:])), append(stored, keyValue{k.build(), slices.Clone(v)})
 		return nil
 	})
@@ -109,10 +109,10 @@ func (x *eraser) replaceSegments(index *indexer, marks staleMarks) error {
 	segments := index.segments
 	index.tables.RUnlock()
 	x.progress.total = uint64(len(segments))
-	var from core.Position
+	var from engine.Position
 	for i, old := range segments {
 		x.progress.at("search", uint64(i))
-		to, err := core.ParsePosition(old.Position)
+		to, err := engine.ParsePosition(old.Position)
 		if err == nil && marks.within(from, to) {
 			err = x.replaceSegment(index, old, from, to)
 		}
@@ -123,7 +123,7 @@ func (x *eraser) replaceSegments(index *indexer, marks staleMarks) error {
 	return nil
 }
 
-func (x *eraser) replaceSegment(index *indexer, old *search.Segment, from, to core.Position) error {
+func (x *eraser) replaceSegment(index *indexer, old *search.Segment, from, to engine.Position) error {
 	tail, err := index.reread(from, to, x.pause)
 	if err != nil {
 		return err
@@ -138,7 +138,7 @@ func (x *eraser) replaceSegment(index *indexer, old *search.Segment, from, to co
 }
 
 // reread indexes the events between two positions.
-func (x *indexer) reread(from, to core.Position, pause func(worked time.Time) error) (tail *search.Tail, err error) {
+func (x *indexer) reread(from, to engine.Position, pause func(worked time.Time) error) (tail *search.Tail, err error) {
 	tail = search.NewTail()
 	for o, last := range to.All() {
 		for seq := from.Seq(o); seq < last && err == nil; {
@@ -168,9 +168,9 @@ func (x *indexer) readTailAgain(ctx context.Context) (err error) {
 	if x.written != nil {
 		err, x.written = <-x.written, nil
 	}
-	var from core.Position
+	var from engine.Position
 	if last := x.lastSegment(); last != nil && err == nil {
-		from, err = core.ParsePosition(last.Position)
+		from, err = engine.ParsePosition(last.Position)
 	}
 	if err != nil {
 		return err

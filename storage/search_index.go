@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 	"github.com/klatch-chat/klatch/storage/search"
 )
@@ -35,7 +35,7 @@ const (
 	indexFar   = 50_000
 	indexPause = 250 * time.Millisecond // between two looks at an import that is being stored
 	indexRetry = 10 * time.Second
-	indexWait  = core.WaitLimit // how long a search waits for the index
+	indexWait  = engine.WaitLimit // how long a search waits for the index
 )
 
 // indexer follows the log, and indexes messages. One goroutine reads committed events into a tail
@@ -60,11 +60,11 @@ type indexer struct {
 	mu       sync.Mutex
 	current  *search.Tail
 	writing  *search.Tail // full; nil: none
-	position core.Position
+	position engine.Position
 	moved    chan struct{} // closed when the position changes
 
-	imports map[core.Origin]uint64 // how far the large ones were stored at the last step
-	written chan error             // of the table that is being written; nil: none
+	imports map[engine.Origin]uint64 // how far the large ones were stored at the last step
+	written chan error               // of the table that is being written; nil: none
 }
 
 // Index implements engine.Searcher.
@@ -79,7 +79,7 @@ func (s *Store) Index() {
 func (s *Store) startIndexerLocked() {
 	x := &indexer{
 		s: s, limit: s.searchMemory, wake: make(chan struct{}, 1), renew: make(chan chan error, 1), ended: make(chan struct{}),
-		current: search.NewTail(), moved: make(chan struct{}), posts: newRecentPosts(s.searchMemory), imports: map[core.Origin]uint64{},
+		current: search.NewTail(), moved: make(chan struct{}), posts: newRecentPosts(s.searchMemory), imports: map[engine.Origin]uint64{},
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	x.cancel = cancel
@@ -124,12 +124,12 @@ func (s *Store) Indexed() (done, all uint64) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	at := s.Position()
-	all = at.Behind(core.Position{})
+	all = at.Behind(engine.Position{})
 	return all - at.Behind(x.position), all
 }
 
 // committing receives the posts of a batch that has been synced, before others see it.
-func (x *indexer) committing(posts map[core.ID]*core.Event) {
+func (x *indexer) committing(posts map[engine.ID]*engine.Event) {
 	if x != nil {
 		x.posts.add(posts)
 	}
@@ -177,7 +177,7 @@ func (x *indexer) open() (*search.Index, *iterator, error) {
 }
 
 // await reports whether the index has reached a position. It waits a moment if little is missing.
-func (x *indexer) await(ctx context.Context, p core.Position) bool {
+func (x *indexer) await(ctx context.Context, p engine.Position) bool {
 	ctx, cancel := context.WithTimeout(ctx, indexWait)
 	defer cancel()
 	for {
@@ -200,7 +200,7 @@ func (x *indexer) await(ctx context.Context, p core.Position) bool {
 	}
 }
 
-func (x *indexer) reached(p core.Position) {
+func (x *indexer) reached(p engine.Position) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.position = p
@@ -252,10 +252,10 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 	target := x.s.Position()
 	far := target.Behind(x.position) > indexFar
 	postponed := false
-	read := map[core.Origin]uint64{}
+	read := map[engine.Origin]uint64{}
 	advance := func() { // not for each origin: it copies the position
 		if len(read) > 0 {
-			x.reached(x.position.Merge(core.PositionOf(read)))
+			x.reached(x.position.Merge(engine.PositionOf(read)))
 			clear(read)
 		}
 	}
@@ -290,7 +290,7 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 
 // isArriving reports whether an origin is a large import that has grown since the last step. It is indexed
 // when it ends, so that the two do not compete for the processors.
-func (x *indexer) isArriving(origin core.Origin, seq uint64) bool {
+func (x *indexer) isArriving(origin engine.Origin, seq uint64) bool {
 	if !origin.Imported() || seq < indexFar || x.imports[origin] == seq {
 		return false
 	}
@@ -301,7 +301,7 @@ func (x *indexer) isArriving(origin core.Origin, seq uint64) bool {
 // read indexes events of one origin, until the tail is full, and returns the last one. It reads the
 // log for each event that is not among the recent posts, so that an old store, a new snapshot and the
 // present are one case. It does not count as a query.
-func (x *indexer) read(tail *search.Tail, limit int, origin core.Origin, after, through uint64) (last uint64, err error) {
+func (x *indexer) read(tail *search.Tail, limit int, origin engine.Origin, after, through uint64) (last uint64, err error) {
 	log := documentReader{s: x.s, origin: origin}
 	for last = after; last < through && tail.Size() < limit; last++ {
 		if d, ok := x.posts.take(origin, last+1); ok {

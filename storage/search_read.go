@@ -4,17 +4,17 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // candidate is a message to read, or several of different nodes.
 type candidate struct {
-	room  core.ID
-	stamp core.Stamp
+	room  engine.ID
+	stamp engine.Stamp
 
-	messages []core.Message // as everybody sees them; they are the cache's
-	amended  core.Mark
-	content  core.Mark
+	messages []engine.Message // as everybody sees them; they are the cache's
+	amended  engine.Mark
+	content  engine.Mark
 }
 
 // readFound reads the messages of candidates. They are cached: each letter that somebody adds to a
@@ -26,13 +26,13 @@ func (s *Store) readFound(list []candidate) error {
 		c := &list[i]
 		about := c.about()
 		if e, ok := s.cache.get(about[:]); ok && s.cache.fresh(e.deps[:]) {
-			if c.messages, ok = e.value.([]core.Message); ok {
+			if c.messages, ok = e.value.([]engine.Message); ok {
 				s.cache.hits.Add(1)
 				continue
 			}
 		}
 		s.cache.misses.Add(1)
-		amended, content := core.About(core.AboutAmended, c.room, core.ID{}), core.About(core.AboutContent, c.room, core.ID{})
+		amended, content := engine.About(engine.AboutAmended, c.room, engine.ID{}), engine.About(engine.AboutContent, c.room, engine.ID{})
 		c.amended, c.content, missing = s.cache.mark(&amended), s.cache.mark(&content), append(missing, c)
 	}
 	if len(missing) == 0 {
@@ -53,12 +53,12 @@ func (s *Store) readFound(list []candidate) error {
 }
 
 // about names the cache entry.
-func (c *candidate) about() core.Subject {
-	return core.About(core.AboutAmended, c.room, core.MakeID(c.stamp, 0))
+func (c *candidate) about() engine.Subject {
+	return engine.About(engine.AboutAmended, c.room, engine.MakeID(c.stamp, 0))
 }
 
 func (s *Store) readCandidate(it *iterator, c *candidate) error {
-	ok := it.SeekPrefixGE(messageKey(c.room, core.MakeID(c.stamp, 0), subPost))
+	ok := it.SeekPrefixGE(messageKey(c.room, engine.MakeID(c.stamp, 0), subPost))
 	cost := entryCost
 	for ok && messageID(it.Key()).Stamp() == c.stamp {
 		m, err := readParts(it, c.room, messageID(it.Key()), func() bool { ok = it.Next(); return ok })
@@ -74,9 +74,9 @@ func (s *Store) readCandidate(it *iterator, c *candidate) error {
 	if err := it.Error(); err != nil {
 		return err
 	}
-	e := &entry{deps: [2]core.Mark{c.amended, c.amended}, value: c.messages}
+	e := &entry{deps: [2]engine.Mark{c.amended, c.amended}, value: c.messages}
 	if !ok { // at the room's end, where another node's message of the same stamp may follow
-		e.deps = [2]core.Mark{c.content, c.content}
+		e.deps = [2]engine.Mark{c.content, c.content}
 	}
 	about := c.about()
 	s.cache.entries.Set(about[:], e, int64(cost))
@@ -84,7 +84,7 @@ func (s *Store) readCandidate(it *iterator, c *candidate) error {
 }
 
 // showFound returns a copy of a message that belongs to the reader of a page.
-func (s *Store) showFound(m *core.Message, reader core.ID) (core.Message, error) {
+func (s *Store) showFound(m *engine.Message, reader engine.ID) (engine.Message, error) {
 	out := *m
 	out.Reactions, out.Files = slices.Clone(m.Reactions), slices.Clone(m.Files)
 	out.Mentions, out.Data = slices.Clone(m.Mentions), slices.Clone(m.Data)

@@ -3,7 +3,7 @@ package storage
 import (
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -27,7 +27,7 @@ const (
 
 // recentKey names a page: that of an event is its sequence number divided by recentPerPage.
 type recentKey struct {
-	origin core.Origin
+	origin engine.Origin
 	page   uint64
 }
 
@@ -37,8 +37,8 @@ type recentPage struct {
 }
 
 type recentPost struct {
-	room, author core.ID
-	stamp        core.Stamp // 0: no post
+	room, author engine.ID
+	stamp        engine.Stamp // 0: no post
 	body         string
 }
 
@@ -48,14 +48,14 @@ func newRecentPosts(tailSize int) *recentPosts {
 
 // add keeps the posts of a batch. It leaves out imports: the indexer postpones a large one, which
 // would take all the space meanwhile.
-func (r *recentPosts) add(posts map[core.ID]*core.Event) {
+func (r *recentPosts) add(posts map[engine.ID]*engine.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, e := range posts {
 		if r.size >= r.limit {
 			return
 		}
-		p, _ := e.Payload.(*core.Posted)
+		p, _ := e.Payload.(*engine.Posted)
 		if p == nil || len(p.Files) > 0 || len(p.Body) > recentBody || e.Stamp == 0 || e.Origin.Imported() {
 			continue
 		}
@@ -81,7 +81,7 @@ func (r *recentPosts) clear() {
 
 // take returns the document of an event, if it is kept, and forgets it. Only take and clear free space, so
 // the indexer must call take for every event that it passes.
-func (r *recentPosts) take(o core.Origin, seq uint64) (d search.Document, ok bool) {
+func (r *recentPosts) take(o engine.Origin, seq uint64) (d search.Document, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	k := recentKey{o, seq / recentPerPage}

@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 	"github.com/klatch-chat/klatch/storage/search"
 )
@@ -17,7 +17,7 @@ import (
 var errNoIndex = errors.New("there is no search index of this version")
 
 // loadSegments returns the segments on disk, and the position up to which they have everything.
-func loadSegments(r pebble.Reader) (all []*search.Segment, at core.Position, err error) {
+func loadSegments(r pebble.Reader) (all []*search.Segment, at engine.Position, err error) {
 	version, err := getOf(r, localKey(localSearch))
 	if err != nil {
 		return nil, at, err
@@ -33,7 +33,7 @@ func loadSegments(r pebble.Reader) (all []*search.Segment, at core.Position, err
 	if err = done(it, err); err != nil || len(all) == 0 {
 		return nil, at, err
 	}
-	if at, err = core.ParsePosition(all[len(all)-1].Position); err != nil {
+	if at, err = engine.ParsePosition(all[len(all)-1].Position); err != nil {
 		return nil, at, search.ErrFormat
 	}
 	return all, at, nil
@@ -95,7 +95,7 @@ func (x *indexer) finish() {
 }
 
 // write writes a tail to disk, and drops it. If that fails, it tries again.
-func (x *indexer) write(ctx context.Context, t *search.Tail, at core.Position) error {
+func (x *indexer) write(ctx context.Context, t *search.Tail, at engine.Position) error {
 	for failed := false; ; {
 		err := x.ingest("search.sst", func(w *sstable.Writer) (*search.Segment, error) {
 			return t.Write(searchPrefix, x.lastSegment(), at.String(), w)
@@ -109,7 +109,7 @@ func (x *indexer) write(ctx context.Context, t *search.Tail, at core.Position) e
 			x.merges.Go(func() { x.merge(ctx) })
 			return nil
 		}
-		if !failed && !errors.Is(err, core.ErrUnavailable) {
+		if !failed && !errors.Is(err, engine.ErrUnavailable) {
 			x.s.log.Warn("could not write the search index; trying again", "err", err)
 			failed = true
 		}
@@ -191,7 +191,7 @@ func (x *indexer) merge(ctx context.Context) {
 		})
 		if err != nil {
 			x.s.damage.met(err)
-			if !errors.Is(err, core.ErrUnavailable) {
+			if !errors.Is(err, engine.ErrUnavailable) {
 				x.s.log.Warn("could not merge parts of the search index", "err", err)
 			}
 			return

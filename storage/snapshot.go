@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // snapshot reads everything that is replicated, as it was at one moment. No iterator survives
@@ -25,10 +25,10 @@ type snapshot struct {
 	keys  uint64
 }
 
-var _ core.Snapshot = (*snapshot)(nil)
+var _ engine.Snapshot = (*snapshot)(nil)
 
 // Snapshot implements engine.Store.
-func (s *Store) Snapshot() (core.Snapshot, error) {
+func (s *Store) Snapshot() (engine.Snapshot, error) {
 	if s.closed.Load() {
 		return nil, errClosed()
 	}
@@ -72,7 +72,7 @@ func (s *Store) preamble(r pebble.Reader) (p preamble, err error) {
 }
 
 // Position implements engine.Snapshot.
-func (s *snapshot) Position() core.Position { return s.preamble.position }
+func (s *snapshot) Position() engine.Position { return s.preamble.position }
 
 // Next implements engine.Snapshot.
 func (s *snapshot) Next() ([]byte, error) {

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The chunks of a snapshot, version 1. Each is
@@ -96,15 +96,15 @@ func (r *chunkReader) open(b []byte) (sort byte, body []byte, err error) {
 type preamble struct {
 	format   uint64
 	kinds    kindSet
-	position core.Position
+	position engine.Position
 }
 
 // kindSet is a set of event kinds.
 type kindSet [32]byte
 
-func (s *kindSet) add(k core.Kind) { s[k/8] |= 1 << (k % 8) }
+func (s *kindSet) add(k engine.Kind) { s[k/8] |= 1 << (k % 8) }
 
-func (s *kindSet) has(k core.Kind) bool { return s[k/8]&(1<<(k%8)) != 0 }
+func (s *kindSet) has(k engine.Kind) bool { return s[k/8]&(1<<(k%8)) != 0 }
 
 func (p *preamble) encode(w *chunkWriter) {
 	w.number(p.format)
@@ -124,18 +124,18 @@ func parsePreamble(b []byte) (p preamble, err error) {
 	}
 	b = b[copy(p.kinds[:], b):]
 	text := append([]byte{1}, b...) // the binary form of a position; Position.With would copy it for each origin
-	last, n := core.Origin(0), 0
+	last, n := engine.Origin(0), 0
 	for ; len(b) > 0; n++ {
 		if len(b) < 8 || n == maxOrigins {
 			return p, fmt.Errorf("%w: its position", errChunk)
 		}
-		o, seq := core.Origin(binary.BigEndian.Uint64(b)), uint64(0)
+		o, seq := engine.Origin(binary.BigEndian.Uint64(b)), uint64(0)
 		if seq, b, err = takeNumber(b[8:]); err != nil || o <= last || seq == 0 {
 			return p, fmt.Errorf("%w: its position", errChunk)
 		}
 		last = o
 	}
-	if p.position, err = core.ParsePosition(base64.RawURLEncoding.EncodeToString(text)); err != nil {
+	if p.position, err = engine.ParsePosition(base64.RawURLEncoding.EncodeToString(text)); err != nil {
 		return p, fmt.Errorf("%w: its position", errChunk)
 	}
 	return p, nil

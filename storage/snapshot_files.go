@@ -5,16 +5,16 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // NeededFile is a content that a message or an avatar in a snapshot needs.
 type NeededFile struct {
-	core.StoredFile
-	Name     string  // as users know it
-	Room     core.ID // or the owner of an avatar
+	engine.StoredFile
+	Name     string    // as users know it
+	Room     engine.ID // or the owner of an avatar
 	RoomName string
-	Message  core.ID // zero for an avatar
+	Message  engine.ID // zero for an avatar
 }
 
 // Files returns each use of a content in the snapshot, by room and message. It is complete after the
@@ -28,7 +28,7 @@ func (i *Inspection) Files() (list []NeededFile) {
 			}
 			n := NeededFile{f, nameOfContent(use.shown, f.Hash), at.a, owner.room, at.b}
 			if at.a == at.b {
-				n.Name, n.Message = "avatar of "+cmp.Or(owner.room, owner.user), core.ID{}
+				n.Name, n.Message = "avatar of "+cmp.Or(owner.room, owner.user), engine.ID{}
 			}
 			list = append(list, n)
 		}
@@ -36,7 +36,7 @@ func (i *Inspection) Files() (list []NeededFile) {
 	return list
 }
 
-func nameOfContent(shown []core.Attachment, h core.FileHash) string {
+func nameOfContent(shown []engine.Attachment, h engine.FileHash) string {
 	for _, a := range shown {
 		switch h {
 		case a.Hash:
@@ -53,24 +53,24 @@ func nameOfContent(shown []core.Attachment, h core.FileHash) string {
 // rooms, users, expiries. A malformed value is skipped: a check reports it, and it must not prevent a backup.
 type fileCollector struct {
 	uses     map[idPair]fileUse // by room and message, or the owner of an avatar twice
-	owners   map[core.ID]fileOwner
-	restored map[core.Origin]bool // see view_file_restored.go
+	owners   map[engine.ID]fileOwner
+	restored map[engine.Origin]bool // see view_file_restored.go
 }
 
 type fileUse struct {
-	version core.ID
-	files   []core.StoredFile
-	shown   []core.Attachment
+	version engine.ID
+	files   []engine.StoredFile
+	shown   []engine.Attachment
 }
 
 type fileOwner struct {
 	room, user string // one of them has its name
 	deleted    bool
-	expired    core.ID // messages before it
+	expired    engine.ID // messages before it
 }
 
 func newFileCollector() *fileCollector {
-	return &fileCollector{map[idPair]fileUse{}, map[core.ID]fileOwner{}, map[core.Origin]bool{}}
+	return &fileCollector{map[idPair]fileUse{}, map[engine.ID]fileOwner{}, map[engine.Origin]bool{}}
 }
 
 func (c *fileCollector) finish() error { return nil }
@@ -83,42 +83,42 @@ func (c *fileCollector) add(k, v []byte) error {
 			c.event(e)
 		}
 	case kindMessage:
-		c.message(idPair{core.ID(k[1:]), messageID(k)}, k[len(k)-2], v)
+		c.message(idPair{engine.ID(k[1:]), messageID(k)}, k[len(k)-2], v)
 	case kindRoom:
 		var r roomRecord
-		if _, ok := c.owners[core.ID(k[1:])]; ok && decodeRecord(v, &r) == nil {
-			c.owners[core.ID(k[1:])] = fileOwner{room: r.Name.Value, deleted: !r.Deleted.IsZero()}
+		if _, ok := c.owners[engine.ID(k[1:])]; ok && decodeRecord(v, &r) == nil {
+			c.owners[engine.ID(k[1:])] = fileOwner{room: r.Name.Value, deleted: !r.Deleted.IsZero()}
 		}
 	case kindExpiry:
-		if owner, ok := c.owners[core.ID(k[1:])]; ok {
+		if owner, ok := c.owners[engine.ID(k[1:])]; ok {
 			owner.expired, _ = parseID(v)
-			c.owners[core.ID(k[1:])] = owner
+			c.owners[engine.ID(k[1:])] = owner
 		}
 	case kindUser:
 		var u userRecord
-		if _, ok := c.owners[core.ID(k[1:])]; ok && decodeRecord(v, &u) == nil {
-			c.owners[core.ID(k[1:])] = fileOwner{user: u.Username.Value, deleted: u.deleted()}
+		if _, ok := c.owners[engine.ID(k[1:])]; ok && decodeRecord(v, &u) == nil {
+			c.owners[engine.ID(k[1:])] = fileOwner{user: u.Username.Value, deleted: u.deleted()}
 		}
 	}
 	return nil
 }
 
-func (c *fileCollector) event(e *core.Event) {
+func (c *fileCollector) event(e *engine.Event) {
 	if beginsRestoredRoom(e) {
 		c.restored[e.Origin] = true
 	}
-	if e.Kind != core.KindAttached && e.Kind != core.KindAvatarSet || decodePayload(e) != nil {
+	if e.Kind != engine.KindAttached && e.Kind != engine.KindAvatarSet || decodePayload(e) != nil {
 		return
 	}
 	switch p := e.Payload.(type) {
-	case *core.Attached:
+	case *engine.Attached:
 		if at := (idPair{e.Room, p.Message}); minID(c.uses[at].version, e.ID()) == e.ID() {
 			c.set(at, fileUse{version: e.ID(), files: p.Files})
 		}
-	case *core.AvatarSet:
+	case *engine.AvatarSet:
 		owner := cmp.Or(e.Room, e.User)
 		if at := (idPair{owner, owner}); e.ID().Compare(c.uses[at].version) > 0 {
-			c.set(at, fileUse{version: e.ID(), files: []core.StoredFile{{Hash: p.Hash, Size: p.Size}}})
+			c.set(at, fileUse{version: e.ID(), files: []engine.StoredFile{{Hash: p.Hash, Size: p.Size}}})
 		}
 	}
 }

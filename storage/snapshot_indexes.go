@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Building the indexes costs several times as much as copying a snapshot. So a peer with the same
@@ -152,7 +152,7 @@ func (r *indexReceiver) advance(k []byte) error {
 // hasOnlyKeys reports whether the store has never held anything that an erasure would remove.
 func (s *Store) hasOnlyKeys() bool {
 	for o, last := range s.Position().All() {
-		if head, err := s.logHead(o, last); err != nil || last > 1 || head.Kind != core.KindNodeKey {
+		if head, err := s.logHead(o, last); err != nil || last > 1 || head.Kind != engine.KindNodeKey {
 			return false
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // install replaces all that is replicated by ingesting tables, in these steps:
@@ -120,15 +120,15 @@ const localCarried = "carried/" // followed by the sequence number in 8 bytes
 
 // carried returns the events of this node that a snapshot lacks. If the snapshot lacks too
 // many of them, or any event of another origin, the error is engine.ErrGap.
-func (s *Store) carried(pos core.Position) (own [][]byte, err error) {
+func (s *Store) carried(pos engine.Position) (own [][]byte, err error) {
 	for o, seq := range s.Position().All() {
 		if o != s.origin && pos.Seq(o) < seq {
-			return nil, fmt.Errorf("install a snapshot: %w: it lacks events of %s", core.ErrGap, o)
+			return nil, fmt.Errorf("install a snapshot: %w: it lacks events of %s", engine.ErrGap, o)
 		}
 	}
 	after, last := pos.Seq(s.origin), s.Position().Seq(s.origin)
 	if last > after && last-after > maxCarried {
-		return nil, fmt.Errorf("install a snapshot: %w: it lacks %d events of this node", core.ErrGap, last-after)
+		return nil, fmt.Errorf("install a snapshot: %w: it lacks %d events of this node", engine.ErrGap, last-after)
 	}
 	size := 0
 	for entry, err := range s.Events(s.origin, after, last) {
@@ -144,7 +144,7 @@ func (s *Store) carried(pos core.Position) (own [][]byte, err error) {
 			return nil, err
 		}
 		if size += len(b); size > maxCarriedBytes {
-			return nil, fmt.Errorf("install a snapshot: %w: it lacks more than %d bytes of events of this node", core.ErrGap, maxCarriedBytes)
+			return nil, fmt.Errorf("install a snapshot: %w: it lacks more than %d bytes of events of this node", engine.ErrGap, maxCarriedBytes)
 		}
 		own = append(own, b)
 	}
@@ -161,7 +161,7 @@ func (s *Store) noteCarried(own [][]byte) error {
 	defer b.Close()
 	err := deleteCarried(b)
 	for i := range own {
-		e, perr := core.ParseEvent(own[i])
+		e, perr := engine.ParseEvent(own[i])
 		if err = errors.Join(err, perr); err != nil {
 			return err
 		}
@@ -196,9 +196,9 @@ func (s *Store) finishInstall(h *heads) error {
 }
 
 func (s *Store) appendCarried(h *heads) error {
-	var events []*core.Event
+	var events []*engine.Event
 	err := s.scan(append([]byte{kindLocal}, localCarried...), func(_ key, v []byte) error {
-		e, err := core.ParseEvent(append([]byte(nil), v...))
+		e, err := engine.ParseEvent(append([]byte(nil), v...))
 		events = append(events, e)
 		return err
 	})

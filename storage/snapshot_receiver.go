@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // snapshotReceiver verifies the chunks of a snapshot and writes them to tables in a directory of its own,
@@ -23,12 +23,12 @@ type snapshotReceiver struct {
 	done    bool
 }
 
-var _ core.Seed = (*snapshotReceiver)(nil)
+var _ engine.Seed = (*snapshotReceiver)(nil)
 
 const tempPrefix = "seed-" // of the directories
 
 // Seed implements engine.Store.
-func (s *Store) Seed() (core.Seed, error) {
+func (s *Store) Seed() (engine.Seed, error) {
 	if err := s.writable(); err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -26,9 +26,9 @@ type Restoration struct {
 	fs       vfs.FS
 	dir      string
 	mounted  bool // filesDir was there before
-	origin   core.Origin
+	origin   engine.Origin
 	store    *Store // nil: closed
-	receiver core.Seed
+	receiver engine.Seed
 }
 
 // unfinishedName is the name of the marker file. Its content is for people who find it.
@@ -111,7 +111,7 @@ func refuseUnfinished(disk vfs.FS, dir string) error {
 }
 
 // Origin returns the origin of the new node.
-func (r *Restoration) Origin() core.Origin { return r.origin }
+func (r *Restoration) Origin() engine.Origin { return r.origin }
 
 // Write adds the next chunk.
 func (r *Restoration) Write(chunk []byte) error { return r.receiver.Write(chunk) }

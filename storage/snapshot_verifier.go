@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // chunkVerifier checks the chunks of one snapshot, and passes the entries on.
@@ -27,7 +27,7 @@ type entrySink interface {
 }
 
 func newChunkVerifier(known kindSet, to entrySink) chunkVerifier {
-	return chunkVerifier{known: known, to: to, stage: chunkBegin, logVerifier: logVerifier{heads: map[core.Origin]mark{}}}
+	return chunkVerifier{known: known, to: to, stage: chunkBegin, logVerifier: logVerifier{heads: map[engine.Origin]mark{}}}
 }
 
 func (i *chunkVerifier) complete() bool { return i.stage == 0 }
@@ -58,7 +58,7 @@ func (i *chunkVerifier) begin(body []byte) (err error) {
 		return fmt.Errorf("%w: format %d, this binary supports %d", errOther, i.preamble.format, NewestFormat)
 	}
 	for k := range 256 {
-		if k := core.Kind(k); i.preamble.kinds.has(k) && !i.known.has(k) {
+		if k := engine.Kind(k); i.preamble.kinds.has(k) && !i.known.has(k) {
 			return fmt.Errorf("%w: a newer one, which knows events of kind %d", errOther, k)
 		}
 	}
@@ -126,7 +126,7 @@ func (i *chunkVerifier) end(body []byte) error {
 // gaps, rising stamps, and end at the position. The messages must be exactly those that the
 // log points to. Log keys come before positions.
 type logVerifier struct {
-	heads    map[core.Origin]mark
+	heads    map[engine.Origin]mark
 	closed   int       // the number of positions so far
 	pointers entrySets // from the log to messages
 	buf      []byte
@@ -142,7 +142,7 @@ func (l *logVerifier) add(k *key, v []byte) error {
 		}
 		l.heads[k.origin] = mark{k.seq, head.Stamp}
 		if e == nil {
-			l.buf = appendPointerEntry(l.buf[:0], head.Room, core.MakeID(head.Stamp, k.origin), k.seq)
+			l.buf = appendPointerEntry(l.buf[:0], head.Room, engine.MakeID(head.Stamp, k.origin), k.seq)
 			l.pointers.expected.add(l.buf)
 		}
 	case kindMessage:
@@ -164,7 +164,7 @@ func (l *logVerifier) add(k *key, v []byte) error {
 	return nil
 }
 
-func (l *logVerifier) close(pos core.Position) error {
+func (l *logVerifier) close(pos engine.Position) error {
 	n := 0
 	for o, seq := range pos.All() {
 		if n++; l.heads[o].seq != seq {
@@ -201,7 +201,7 @@ func NewInspection() *Inspection {
 func (i *Inspection) Write(chunk []byte) error { return i.in.take(chunk) }
 
 // Position returns the position of the snapshot. It is known after the first chunk.
-func (i *Inspection) Position() core.Position { return i.in.preamble.position }
+func (i *Inspection) Position() engine.Position { return i.in.preamble.position }
 
 // Close returns an error if the last chunk is missing.
 func (i *Inspection) Close() error {

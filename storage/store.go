@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"golang.org/x/time/rate"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Store is an engine.Store on Pebble.
@@ -27,14 +27,14 @@ type Store struct {
 	cache    *cache
 	reads    reads
 	log      *slog.Logger
-	origin   core.Origin
+	origin   engine.Origin
 	dir      string
 	readOnly bool
-	scratch  bool                  // a temporary store, which has none of a node's own values
-	lostLog  string                // what a check or rebuild cannot read of the write-ahead logs
-	tables   sstable.WriterOptions // for the tables of a received snapshot
-	reader   sstable.ReaderOptions // for the tables that Check reads without Pebble
-	hidden   func(core.Kind) bool  // kinds to treat as unknown; nil: none
+	scratch  bool                   // a temporary store, which has none of a node's own values
+	lostLog  string                 // what a check or rebuild cannot read of the write-ahead logs
+	tables   sstable.WriterOptions  // for the tables of a received snapshot
+	reader   sstable.ReaderOptions  // for the tables that Check reads without Pebble
+	hidden   func(engine.Kind) bool // kinds to treat as unknown; nil: none
 
 	progress    func(step string) // may be nil
 	repairBatch int
@@ -42,7 +42,7 @@ type Store struct {
 	damagedBlocks damagedBlocks // in use when opened to rebuild or examine
 
 	// Read by all goroutines, written by the committer.
-	position atomic.Pointer[core.Position]
+	position atomic.Pointer[engine.Position]
 	fallback atomic.Pointer[pebble.Reader] // what readers see after a commit has failed
 	appended atomic.Uint64
 	format   atomic.Int64
@@ -89,32 +89,32 @@ type Store struct {
 }
 
 var (
-	_ core.FullStore = (*Store)(nil)
-	_ core.FullTx    = (*Tx)(nil)
+	_ engine.FullStore = (*Store)(nil)
+	_ engine.FullTx    = (*Tx)(nil)
 )
 
 // heads is what the committer keeps in memory about the log and the views.
 type heads struct {
-	position  core.Position
-	stamps    map[core.Origin]core.Stamp // of the last event of each origin
-	newest    core.Stamp                 // the highest of stamps
+	position  engine.Position
+	stamps    map[engine.Origin]engine.Stamp // of the last event of each origin
+	newest    engine.Stamp                   // the highest of stamps
 	ends      *roomEnds
-	nonceGaps map[core.ID]keyGap // see tx_bulk.go
-	early     int                // keys of kind E
-	events    uint64             // in the log
+	nonceGaps map[engine.ID]keyGap // see tx_bulk.go
+	early     int                  // keys of kind E
+	events    uint64               // in the log
 	format    int
-	expired   core.Stamp // no later message of any room has expired
+	expired   engine.Stamp // no later message of any room has expired
 }
 
 // advance updates the heads after a batch.
 func (h *heads) advance(t *Tx) {
-	many := len(t.marks) > core.FloorAfter // as in an import: With copies the position each time
+	many := len(t.marks) > engine.FloorAfter // as in an import: With copies the position each time
 	if many {
-		seqs := make(map[core.Origin]uint64, len(t.marks))
+		seqs := make(map[engine.Origin]uint64, len(t.marks))
 		for o, m := range t.marks {
 			seqs[o] = m.seq
 		}
-		h.position = h.position.Merge(core.PositionOf(seqs))
+		h.position = h.position.Merge(engine.PositionOf(seqs))
 	}
 	for o, m := range t.marks {
 		if !many {
@@ -147,7 +147,7 @@ func (s *Store) adopt(h heads) {
 }
 
 // Begin implements engine.Store.
-func (s *Store) Begin() (core.Tx, error) {
+func (s *Store) Begin() (engine.Tx, error) {
 	if err := s.writable(); err != nil {
 		return nil, err
 	}
@@ -183,14 +183,14 @@ func (s *Store) writable() error {
 }
 
 // Origin implements engine.Log.
-func (s *Store) Origin() core.Origin { return s.origin }
+func (s *Store) Origin() engine.Origin { return s.origin }
 
 // Position implements engine.Log.
-func (s *Store) Position() core.Position { return *s.position.Load() }
+func (s *Store) Position() engine.Position { return *s.position.Load() }
 
 // Stand makes the position relative to the floor of another one, so that each commit changes only
 // what is not as it was there. Only the committer may call it, between two transactions.
-func (s *Store) Stand(on core.Position) {
+func (s *Store) Stand(on engine.Position) {
 	s.turn <- struct{}{}
 	defer func() { <-s.turn }()
 	h := s.heads

@@ -1,6 +1,6 @@
 package storage
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // A collapsed timeline leads to asides only through their root. So it lists a root that has expired
 // before its live replies, as a deleted message without an author. Nothing is stored for that: the thread
@@ -10,10 +10,10 @@ import "github.com/klatch-chat/klatch/internal/core"
 type withExpiredRoots struct {
 	*timeline
 	s     *Store
-	after core.ID // the timeline is limited to later messages
+	after engine.ID // the timeline is limited to later messages
 }
 
-func (t withExpiredRoots) older(before core.ID, n int) ([]*message, error) {
+func (t withExpiredRoots) older(before engine.ID, n int) ([]*message, error) {
 	list, err := t.timeline.older(before, n)
 	if _, full := cut(list, n-1); err != nil || full {
 		return list, err
@@ -22,12 +22,12 @@ func (t withExpiredRoots) older(before core.ID, n int) ([]*message, error) {
 	return append(list, roots...), err
 }
 
-func (t withExpiredRoots) newer(from core.ID, inclusive bool, n int) ([]*message, error) {
+func (t withExpiredRoots) newer(from engine.ID, inclusive bool, n int) ([]*message, error) {
 	after := from
 	if inclusive {
 		after = previousID(from)
 	}
-	roots, err := t.roots(after, core.ID{}, false, n)
+	roots, err := t.roots(after, engine.ID{}, false, n)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func (t withExpiredRoots) newer(from core.ID, inclusive bool, n int) ([]*message
 }
 
 // roots returns at most n placeholders between two IDs. A zero before is the end.
-func (t withExpiredRoots) roots(after, before core.ID, backwards bool, n int) (list []*message, err error) {
+func (t withExpiredRoots) roots(after, before engine.ID, backwards bool, n int) (list []*message, err error) {
 	if t.s.Format() == formatVersion || !t.s.threadRooms.has(t.room, hasReplies) {
 		return nil, nil
 	}
@@ -61,7 +61,7 @@ func (t withExpiredRoots) roots(after, before core.ID, backwards bool, n int) (l
 			break
 		}
 		if replies, err = parseCount(it.Value()); replies > 0 {
-			list = append(list, &message{room: t.room, id: root, posted: new(core.Posted), deleted: root})
+			list = append(list, &message{room: t.room, id: root, posted: new(engine.Posted), deleted: root})
 		}
 	}
 	return list, done(it, err)

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The thread index makes the cost of a page independent of the size of its threads, and finds the
@@ -51,16 +51,16 @@ const (
 	threadCompleteBefore = 'v' // of versions without the room index
 )
 
-func threadPrefix(kind byte, ids ...core.ID) []byte {
+func threadPrefix(kind byte, ids ...engine.ID) []byte {
 	return appendIDs(append(append(make([]byte, 0, 64), kindLocal), localThreads...), kind, ids...)
 }
 
-func threadKey(kind byte, ids ...core.ID) []byte {
+func threadKey(kind byte, ids ...engine.ID) []byte {
 	return append(threadPrefix(kind, ids...), noSuffix)
 }
 
 // lastID returns the ID with which a key of the thread index ends.
-func lastID(k []byte) core.ID { return core.ID(k[len(k)-1-idSize:]) }
+func lastID(k []byte) engine.ID { return engine.ID(k[len(k)-1-idSize:]) }
 
 const (
 	hasReplies = 1 << iota
@@ -75,10 +75,10 @@ const (
 type threadRooms struct {
 	any   atomic.Bool
 	mu    sync.RWMutex
-	rooms map[core.ID]byte
+	rooms map[engine.ID]byte
 }
 
-func (r *threadRooms) has(room core.ID, what byte) bool {
+func (r *threadRooms) has(room engine.ID, what byte) bool {
 	if !r.any.Load() {
 		return false
 	}
@@ -88,11 +88,11 @@ func (r *threadRooms) has(room core.ID, what byte) bool {
 }
 
 // add returns all that the room has now.
-func (r *threadRooms) add(room core.ID, what byte) byte {
+func (r *threadRooms) add(room engine.ID, what byte) byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.rooms == nil {
-		r.rooms = map[core.ID]byte{}
+		r.rooms = map[engine.ID]byte{}
 	}
 	r.any.Store(true)
 	r.rooms[room] |= what
@@ -100,7 +100,7 @@ func (r *threadRooms) add(room core.ID, what byte) byte {
 }
 
 func (s *Store) loadThreadRooms() error {
-	return s.scanThreads(threadPrefix(threadRoom), func(room core.ID, v []byte) {
+	return s.scanThreads(threadPrefix(threadRoom), func(room engine.ID, v []byte) {
 		if len(v) == 1 {
 			s.threadRooms.add(room, v[0])
 		}
@@ -108,7 +108,7 @@ func (s *Store) loadThreadRooms() error {
 }
 
 // involved returns whom a live reply mentions, and last its author; nil for any other message.
-func (m *message) involved() []core.ID {
+func (m *message) involved() []engine.ID {
 	if !m.visible() || !m.deleted.IsZero() || m.posted.ReplyTo.IsZero() {
 		return nil
 	}
@@ -142,20 +142,20 @@ func (t *Tx) indexPost(m *message) error {
 	return t.involve(m.author, m.room, m.id, 0)
 }
 
-func (t *Tx) noteRoom(room core.ID, what byte) {
+func (t *Tx) noteRoom(room engine.ID, what byte) {
 	t.note(t.set(threadKey(threadRoom, room), []byte{t.s.threadRooms.add(room, what)}))
 }
 
-func (t *Tx) addPostsOfBatch(room core.ID) {
+func (t *Tx) addPostsOfBatch(room engine.ID) {
 	for id, e := range t.posts {
-		if e.Room == room && !e.Payload.(*core.Posted).Aside() {
+		if e.Room == room && !e.Payload.(*engine.Posted).Aside() {
 			t.note(t.set(threadKey(threadNeighbour, room, id), []byte{}))
 		}
 	}
 }
 
 // addNeighbours adds the stored posts next to an aside.
-func (t *Tx) addNeighbours(room, aside core.ID) error {
+func (t *Tx) addNeighbours(room, aside engine.ID) error {
 	if added, ok := t.neighbours[room]; ok && added.a.Compare(aside) < 0 && aside.Compare(added.b) < 0 {
 		return nil
 	}
@@ -164,7 +164,7 @@ func (t *Tx) addNeighbours(room, aside core.ID) error {
 		return err
 	}
 	around := idPair{b: lastPossibleID}
-	add := func(found *core.ID, ok bool, step func() bool) error {
+	add := func(found *engine.ID, ok bool, step func() bool) error {
 		for ; ok; ok = step() {
 			if k := it.Key(); k[len(k)-2] == subPost {
 				*found = messageID(k)
@@ -178,7 +178,7 @@ func (t *Tx) addNeighbours(room, aside core.ID) error {
 	}
 	if t.isNew(room, aside) { // or else it is itself a stored post between the two
 		if t.neighbours == nil {
-			t.neighbours = map[core.ID]idPair{}
+			t.neighbours = map[engine.ID]idPair{}
 		}
 		t.neighbours[room] = around
 	}
@@ -187,7 +187,7 @@ func (t *Tx) addNeighbours(room, aside core.ID) error {
 
 // addNeighbour adds the post at an iterator. A visible aside is left out, because the nearest other
 // message beyond it has been added for it. The repair does not see hidden ones.
-func (t *Tx) addNeighbour(room core.ID, it *iterator) error {
+func (t *Tx) addNeighbour(room engine.ID, it *iterator) error {
 	m := &message{id: messageID(it.Key())}
 	if _, err := m.read(it); err != nil {
 		return err
@@ -201,7 +201,7 @@ func (t *Tx) addNeighbour(room core.ID, it *iterator) error {
 }
 
 // setThread updates the thread of a message that has changed. before is its involved before that.
-func (t *Tx) setThread(m *message, before []core.ID) error {
+func (t *Tx) setThread(m *message, before []engine.ID) error {
 	after := m.involved()
 	if slices.Equal(before, after) {
 		return nil
@@ -226,7 +226,7 @@ func (t *Tx) setThread(m *message, before []core.ID) error {
 	if m.posted.ThreadOnly {
 		only = 1
 	}
-	if t.note(t.set(k, appendIDs(nil, only, append([]core.ID{m.author}, m.targets()...)...))); before != nil {
+	if t.note(t.set(k, appendIDs(nil, only, append([]engine.ID{m.author}, m.targets()...)...))); before != nil {
 		return nil
 	}
 	if n, err := t.addToCount(m.room, root, threadKey(threadCount, m.room, root), 1); err != nil || n > 1 {
@@ -243,7 +243,7 @@ func (t *Tx) setThread(m *message, before []core.ID) error {
 	return t.involve(first.author, m.room, root, 0)
 }
 
-func (t *Tx) involve(user, room, root core.ID, change int) error {
+func (t *Tx) involve(user, room, root engine.ID, change int) error {
 	t.changeParticipant(user, room, root)
 	t.note(t.set(threadKey(threadUser, room, root, user), []byte{}))
 	_, err := t.addToCount(room, root, threadKey(threadOfUser, user, room, root), change)
@@ -252,7 +252,7 @@ func (t *Tx) involve(user, room, root core.ID, change int) error {
 
 // addToCount changes a count of a thread, and keeps a count of zero. Between a snapshot and its repair the index is out of date, so
 // the count does not fall below that.
-func (t *Tx) addToCount(room, root core.ID, k []byte, change int) (int, error) {
+func (t *Tx) addToCount(room, root engine.ID, k []byte, change int) (int, error) {
 	v, err := t.getUnless(t.isNew(room, root) && !t.s.threadRooms.has(room, hasEarlyReplies), k)
 	if err != nil {
 		return 0, err
@@ -263,12 +263,12 @@ func (t *Tx) addToCount(room, root core.ID, k []byte, change int) (int, error) {
 }
 
 // indexFollow adds the user of a record to the thread that it is about, and notes a new marker.
-func (t *Tx) indexFollow(e *core.Event, p *core.RecordSet) error {
-	thread, ok := core.ParseThreadKey(p.Key)
-	if ok && p.Type == core.RecordThreadRead {
+func (t *Tx) indexFollow(e *engine.Event, p *engine.RecordSet) error {
+	thread, ok := engine.ParseThreadKey(p.Key)
+	if ok && p.Type == engine.RecordThreadRead {
 		t.changeParticipant(e.User, thread.Room, thread.Message)
 	}
-	if p.Type != core.RecordThreadFollow || !ok || e.User.IsZero() {
+	if p.Type != engine.RecordThreadFollow || !ok || e.User.IsZero() {
 		return nil
 	}
 	return t.involve(e.User, thread.Room, thread.Message, 0)
@@ -286,9 +286,9 @@ func (r *viewRepair) indexReply(k key, _ []byte) error {
 }
 
 // replayFollow is indexFollow for an event of the log that has not been decoded.
-func (r *viewRepair) replayFollow(e *core.Event) error {
-	if !bytes.Contains(e.Data, []byte(core.RecordThreadFollow)) || r.s.DecodePayload(e) != nil || e.Payload == nil {
+func (r *viewRepair) replayFollow(e *engine.Event) error {
+	if !bytes.Contains(e.Data, []byte(engine.RecordThreadFollow)) || r.s.DecodePayload(e) != nil || e.Payload == nil {
 		return nil
 	}
-	return r.t.indexFollow(e, e.Payload.(*core.RecordSet))
+	return r.t.indexFollow(e, e.Payload.(*engine.RecordSet))
 }

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // scanThreads calls fn for the keys of the thread index that have one more ID after a prefix.
-func (s *Store) scanThreads(prefix []byte, fn func(last core.ID, value []byte)) error {
+func (s *Store) scanThreads(prefix []byte, fn func(last engine.ID, value []byte)) error {
 	it, err := s.iter(prefix)
 	if err != nil {
 		return err
@@ -24,26 +24,26 @@ func (s *Store) scanThreads(prefix []byte, fn func(last core.ID, value []byte)) 
 	return done(it, nil)
 }
 
-func (s *Store) listThreads(room core.ID, prefix []byte) (ids []core.ID, err error) {
+func (s *Store) listThreads(room engine.ID, prefix []byte) (ids []engine.ID, err error) {
 	if s.threadRooms.has(room, hasReplies) {
-		err = s.scanThreads(prefix, func(id core.ID, _ []byte) { ids = append(ids, id) })
+		err = s.scanThreads(prefix, func(id engine.ID, _ []byte) { ids = append(ids, id) })
 	}
 	return ids, err
 }
 
 // ThreadsIn implements engine.Threads.
-func (s *Store) ThreadsIn(room core.ID) ([]core.ID, error) {
+func (s *Store) ThreadsIn(room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadCount, room))
 }
 
 // ThreadsOf implements engine.Threads.
-func (s *Store) ThreadsOf(user, room core.ID) ([]core.ID, error) {
+func (s *Store) ThreadsOf(user, room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadOfUser, user, room))
 }
 
 // ThreadsAndMentions returns ThreadsOf for all rooms, and the rooms in which the user is mentioned by name.
 // whole is false if either list would exceed limit.
-func (s *Store) ThreadsAndMentions(user core.ID, limit int) (threads []core.MessageRef, mentioned []core.ID, whole bool, err error) {
+func (s *Store) ThreadsAndMentions(user engine.ID, limit int) (threads []engine.MessageRef, mentioned []engine.ID, whole bool, err error) {
 	prefix := threadPrefix(threadOfUser, user)
 	it, err := s.iter(prefix)
 	if err != nil {
@@ -53,7 +53,7 @@ func (s *Store) ThreadsAndMentions(user core.ID, limit int) (threads []core.Mess
 		if len(threads) == limit || len(it.Key()) != len(prefix)+2*idSize+1 {
 			return nil, nil, false, done(it, nil)
 		}
-		threads = append(threads, core.MessageRef{Room: core.ID(it.Key()[len(prefix):]), Message: lastID(it.Key())})
+		threads = append(threads, engine.MessageRef{Room: engine.ID(it.Key()[len(prefix):]), Message: lastID(it.Key())})
 	}
 	prefix = appendIDs(nil, kindMention, user)
 	if err = done(it, nil); err == nil {
@@ -68,18 +68,18 @@ func (s *Store) ThreadsAndMentions(user core.ID, limit int) (threads []core.Mess
 			return nil, nil, false, done(it, err)
 		}
 		mentioned = append(mentioned, k.ids[1])
-		ok = it.SeekGE(idKey(kindMention, user, nextID(k.ids[1]), core.ID{}))
+		ok = it.SeekGE(idKey(kindMention, user, nextID(k.ids[1]), engine.ID{}))
 	}
 	return threads, mentioned, true, done(it, nil)
 }
 
 // ThreadUsers implements engine.Threads.
-func (s *Store) ThreadUsers(room, root core.ID) ([]core.ID, error) {
+func (s *Store) ThreadUsers(room, root engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadUser, room, root))
 }
 
 // Involved implements engine.Threads.
-func (s *Store) Involved(user, room, root core.ID) (bool, error) {
+func (s *Store) Involved(user, room, root engine.ID) (bool, error) {
 	v, err := s.get(threadKey(threadOfUser, user, room, root))
 	if err != nil {
 		return false, err
@@ -89,7 +89,7 @@ func (s *Store) Involved(user, room, root core.ID) (bool, error) {
 }
 
 // LiveReplies implements engine.Threads.
-func (s *Store) LiveReplies(room, root core.ID, yield func(core.Reply) bool) error {
+func (s *Store) LiveReplies(room, root engine.ID, yield func(engine.Reply) bool) error {
 	it, err := s.iter(threadPrefix(threadReply, room, root))
 	if err != nil {
 		return err
@@ -99,12 +99,12 @@ func (s *Store) LiveReplies(room, root core.ID, yield func(core.Reply) bool) err
 
 // LiveRepliesFor is LiveReplies, but the mentions may have only @room and some users, who are sorted. A reply
 // may mention thousands, each of whom reads it.
-func (s *Store) LiveRepliesFor(users []core.ID, room, root core.ID, yield func(core.Reply) bool) error {
+func (s *Store) LiveRepliesFor(users []engine.ID, room, root engine.ID, yield func(engine.Reply) bool) error {
 	it, err := s.iter(threadPrefix(threadReply, room, root))
 	if err != nil {
 		return err
 	}
-	return eachReply(it, func(id core.ID, v []byte) (core.Reply, bool) {
+	return eachReply(it, func(id engine.ID, v []byte) (engine.Reply, bool) {
 		count := len(v)/idSize - 1
 		if count <= len(users) {
 			return parseReply(id, v)
@@ -114,7 +114,7 @@ func (s *Store) LiveRepliesFor(users []core.ID, room, root core.ID, yield func(c
 			return r, false
 		}
 		mentions := v[1+idSize:]
-		for _, want := range append([]core.ID{{}}, users...) {
+		for _, want := range append([]engine.ID{{}}, users...) {
 			if _, found := sort.Find(count, func(i int) int { return bytes.Compare(want[:], mentions[i*idSize:][:idSize]) }); found {
 				r.Mentions = append(r.Mentions, want)
 			}
@@ -124,7 +124,7 @@ func (s *Store) LiveRepliesFor(users []core.ID, room, root core.ID, yield func(c
 }
 
 // eachReply yields the replies of an iterator over one thread, newest first, and closes it.
-func eachReply(it *iterator, parse func(core.ID, []byte) (core.Reply, bool), yield func(core.Reply) bool) error {
+func eachReply(it *iterator, parse func(engine.ID, []byte) (engine.Reply, bool), yield func(engine.Reply) bool) error {
 	for ok := it.Last(); ok; ok = it.Prev() {
 		r, valid := parse(lastID(it.Key()), it.Value())
 		if !valid {
@@ -138,27 +138,27 @@ func eachReply(it *iterator, parse func(core.ID, []byte) (core.Reply, bool), yie
 }
 
 // parseReplyHead is parseReply without the mentions, which follow in order of ID.
-func parseReplyHead(id core.ID, v []byte) (r core.Reply, valid bool) {
+func parseReplyHead(id engine.ID, v []byte) (r engine.Reply, valid bool) {
 	if len(v) <= idSize || len(v)%idSize != 1 {
 		return r, false
 	}
-	return core.Reply{ID: id, ThreadOnly: v[0] == 1, User: core.ID(v[1:])}, true
+	return engine.Reply{ID: id, ThreadOnly: v[0] == 1, User: engine.ID(v[1:])}, true
 }
 
-func parseReply(id core.ID, v []byte) (r core.Reply, valid bool) {
+func parseReply(id engine.ID, v []byte) (r engine.Reply, valid bool) {
 	if r, valid = parseReplyHead(id, v); !valid {
 		return r, false
 	}
 	r.Mentions = slices.Grow(r.Mentions, len(v)/idSize-1)
 	for id := range slices.Chunk(v[1+idSize:], idSize) {
-		r.Mentions = append(r.Mentions, core.ID(id))
+		r.Mentions = append(r.Mentions, engine.ID(id))
 	}
 	return r, true
 }
 
 // withThreads gives messages of one room, oldest first, the summaries of their threads. It seeks from
 // one message or thread to the next, whichever is further.
-func (s *Store) withThreads(at instant, list ...*core.Message) error {
+func (s *Store) withThreads(at instant, list ...*engine.Message) error {
 	if len(list) == 0 || !s.threadRooms.has(list[0].Room, hasReplies) {
 		return nil
 	}
@@ -167,7 +167,7 @@ func (s *Store) withThreads(at instant, list ...*core.Message) error {
 	if err != nil {
 		return err
 	}
-	var root core.ID
+	var root engine.ID
 	for _, m := range list {
 		if root.Compare(m.ID) < 0 {
 			if !it.SeekGE(threadKey(threadCount, room, m.ID)) {
@@ -184,7 +184,7 @@ func (s *Store) withThreads(at instant, list ...*core.Message) error {
 	return done(it, nil)
 }
 
-func summarise(at instant, m *core.Message, count []byte) error {
+func summarise(at instant, m *engine.Message, count []byte) error {
 	n, err := parseCount(count)
 	if err != nil || n == 0 {
 		return err
@@ -194,22 +194,22 @@ func summarise(at instant, m *core.Message, count []byte) error {
 		return err
 	}
 	read := 0
-	return eachReply(it, parseReplyHead, func(r core.Reply) bool {
+	return eachReply(it, parseReplyHead, func(r engine.Reply) bool {
 		if m.Thread == nil {
-			m.Thread = &core.Thread{Replies: n, Last: core.Last{ID: r.ID, At: r.ID.Time()}}
+			m.Thread = &engine.Thread{Replies: n, Last: engine.Last{ID: r.ID, At: r.ID.Time()}}
 		}
 		if !slices.Contains(m.Thread.Participants, r.User) {
 			m.Thread.Participants = append(m.Thread.Participants, r.User)
 		}
 		read++
-		return read < core.RecentReplies
+		return read < engine.RecentReplies
 	})
 }
 
 // asideSkipper moves an iterator over a room's messages past the asides next to one.
 type asideSkipper struct {
 	s        *Store
-	room     core.ID
+	room     engine.ID
 	messages *iterator
 	index    *iterator // opened for the first aside; being newer than messages does no harm
 	err      error
@@ -217,7 +217,7 @@ type asideSkipper struct {
 
 // skip moves to the nearest message of the timeline, and reports whether there is one. Backwards it
 // stops at the message's last part.
-func (a *asideSkipper) skip(aside core.ID, backwards bool) bool {
+func (a *asideSkipper) skip(aside engine.ID, backwards bool) bool {
 	if a.index == nil {
 		if a.index, a.err = a.s.iter(threadPrefix(threadNeighbour, a.room)); a.err != nil {
 			return false

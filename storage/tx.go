@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Tx is one batch of the committer. Appended events go into a Pebble batch. Values that later
@@ -21,29 +21,29 @@ type Tx struct {
 	batch       *pebble.Batch
 	prober      *prober // reads the disk as it was at Begin
 	overlay     map[string][]byte
-	posts       map[core.ID]*core.Event // appended posts, whose bytes are only in the batch
-	latePosts   map[core.ID]bool        // those of them of which something had arrived earlier
-	neighbours  map[core.ID]idPair      // for each room, the stored posts around the last aside
-	marks       map[core.Origin]mark
-	ends        map[core.ID]core.ID              // the newest post of each room, for roomEnds
-	newest      core.Stamp                       // the highest of any origin
-	signIns     map[core.ID]map[core.ID]struct{} // tokens of each user that the batch has written
-	records     map[core.ID][]string             // keys of each owner's records that the batch has written
-	invalidated map[uint32]struct{}              // shards of the cache to make stale
-	typeTags    []core.Subject                   // see cache.markedType
-	amended     map[uint32][]core.ID             // for those with AboutAmended tags: see listChanges
-	markers     []cachedMarker                   // that the batch has moved
+	posts       map[engine.ID]*engine.Event // appended posts, whose bytes are only in the batch
+	latePosts   map[engine.ID]bool          // those of them of which something had arrived earlier
+	neighbours  map[engine.ID]idPair        // for each room, the stored posts around the last aside
+	marks       map[engine.Origin]mark
+	ends        map[engine.ID]engine.ID              // the newest post of each room, for roomEnds
+	newest      engine.Stamp                         // the highest of any origin
+	signIns     map[engine.ID]map[engine.ID]struct{} // tokens of each user that the batch has written
+	records     map[engine.ID][]string               // keys of each owner's records that the batch has written
+	invalidated map[uint32]struct{}                  // shards of the cache to make stale
+	typeTags    []engine.Subject                     // see cache.markedType
+	amended     map[uint32][]engine.ID               // for those with AboutAmended tags: see listChanges
+	markers     []cachedMarker                       // that the batch has moved
 	early       int
 	count       uint64
 	format      int
-	expired     core.Stamp
-	effects     core.Effects // of the event being appended
-	err         error        // a disk error in the middle of an event: the batch cannot be committed
+	expired     engine.Stamp
+	effects     engine.Effects // of the event being appended
+	err         error          // a disk error in the middle of an event: the batch cannot be committed
 	done        bool
 
-	indexedRooms map[core.ID]*indexedRoom
-	threads      map[idPair]*threadChange // by room and root
-	newMembers   map[core.ID][]core.ID    // by room: see noteNewMember
+	indexedRooms map[engine.ID]*indexedRoom
+	threads      map[idPair]*threadChange  // by room and root
+	newMembers   map[engine.ID][]engine.ID // by room: see noteNewMember
 
 	invalidatedAll    bool // the whole cache
 	createsUsers      bool
@@ -55,7 +55,7 @@ type Tx struct {
 // mark is the last event of an origin's log.
 type mark struct {
 	seq   uint64
-	stamp core.Stamp
+	stamp engine.Stamp
 }
 
 func newTx(s *Store, base heads) *Tx {
@@ -64,11 +64,11 @@ func newTx(s *Store, base heads) *Tx {
 		base:        base,
 		batch:       s.db.NewBatch(),
 		overlay:     map[string][]byte{},
-		posts:       map[core.ID]*core.Event{},
-		marks:       map[core.Origin]mark{},
-		ends:        map[core.ID]core.ID{},
+		posts:       map[engine.ID]*engine.Event{},
+		marks:       map[engine.Origin]mark{},
+		ends:        map[engine.ID]engine.ID{},
 		newest:      base.newest,
-		signIns:     map[core.ID]map[core.ID]struct{}{},
+		signIns:     map[engine.ID]map[engine.ID]struct{}{},
 		invalidated: map[uint32]struct{}{},
 		early:       base.early,
 		format:      base.format,
@@ -77,30 +77,30 @@ func newTx(s *Store, base heads) *Tx {
 }
 
 // Append implements engine.Tx.
-func (t *Tx) Append(e *core.Event) (bool, core.Effects, error) {
+func (t *Tx) Append(e *engine.Event) (bool, engine.Effects, error) {
 	if t.err != nil {
-		return false, core.Effects{}, t.err
+		return false, engine.Effects{}, t.err
 	}
 	last := t.mark(e.Origin)
 	if e.Seq <= last.seq {
-		return false, core.Effects{}, nil
+		return false, engine.Effects{}, nil
 	}
 	if err := t.admit(e, last); err != nil {
-		return false, core.Effects{}, err
+		return false, engine.Effects{}, err
 	}
-	if e.Kind == core.KindSkipped {
+	if e.Kind == engine.KindSkipped {
 		e = skipAfter(e.Origin, last, e.Seq)
 	}
 	t.take(e)
 	if t.err != nil {
-		return false, core.Effects{}, t.err
+		return false, engine.Effects{}, t.err
 	}
 	return true, t.effects, nil
 }
 
 // take writes an event that has been admitted, and advances its origin.
-func (t *Tx) take(e *core.Event) {
-	t.effects = core.Effects{}
+func (t *Tx) take(e *engine.Event) {
+	t.effects = engine.Effects{}
 	t.note(t.apply(e))
 	if t.err != nil {
 		return
@@ -110,7 +110,7 @@ func (t *Tx) take(e *core.Event) {
 	t.count += 1 + e.Seq - firstSeq(e)
 }
 
-func (t *Tx) mark(o core.Origin) mark {
+func (t *Tx) mark(o engine.Origin) mark {
 	m, ok := t.marks[o]
 	if ok {
 		return m
@@ -119,15 +119,15 @@ func (t *Tx) mark(o core.Origin) mark {
 }
 
 // admit refuses events that would break the log. Nothing has been written at that point.
-func (t *Tx) admit(e *core.Event, last mark) error {
+func (t *Tx) admit(e *engine.Event, last mark) error {
 	if firstSeq(e) > last.seq+1 {
-		return core.ErrGap
+		return engine.ErrGap
 	}
-	if e.Origin == 0 || e.Stamp <= last.stamp && e.Kind != core.KindSkipped {
-		return &core.Error{
-			Code:    core.CodeInvalidField,
+	if e.Origin == 0 || e.Stamp <= last.stamp && e.Kind != engine.KindSkipped {
+		return &engine.Error{
+			Code:    engine.CodeInvalidField,
 			Message: fmt.Sprintf("event %s/%d is not later than the one before it", e.Origin, e.Seq),
-			Fields:  []core.FieldError{{Field: "stamp", Code: "malformed"}},
+			Fields:  []engine.FieldError{{Field: "stamp", Code: "malformed"}},
 		}
 	}
 	if e.Payload == nil {
@@ -137,8 +137,8 @@ func (t *Tx) admit(e *core.Event, last mark) error {
 }
 
 // apply writes the log entry and derives the views.
-func (t *Tx) apply(e *core.Event) error {
-	p, isPost := e.Payload.(*core.Posted)
+func (t *Tx) apply(e *engine.Event) error {
+	p, isPost := e.Payload.(*engine.Posted)
 	if isPost {
 		if !t.hasExpired(e.Room, e.ID()) {
 			return t.post(e, p)
@@ -153,7 +153,7 @@ func (t *Tx) apply(e *core.Event) error {
 }
 
 // writeEntry writes the log entry of any event but a post.
-func (t *Tx) writeEntry(e *core.Event) error {
+func (t *Tx) writeEntry(e *engine.Event) error {
 	value, err := e.AppendBinary([]byte{entryInline})
 	if err != nil {
 		return err
@@ -162,72 +162,72 @@ func (t *Tx) writeEntry(e *core.Event) error {
 }
 
 // views derives the views of an inline event, or notes that its kind is unknown.
-func (t *Tx) views(e *core.Event) error {
+func (t *Tx) views(e *engine.Event) error {
 	if e.Payload == nil {
 		return t.set(unknownKey(e.Kind, e.Origin, e.Seq), []byte{})
 	}
 	return t.derive(e)
 }
 
-func (t *Tx) derive(e *core.Event) error {
+func (t *Tx) derive(e *engine.Event) error {
 	if t.hasExpired(e.Room, subjectOf(e)) {
 		return nil
 	}
 	switch p := e.Payload.(type) {
-	case *core.Expired:
+	case *engine.Expired:
 		t.format = NewestFormat
 		return t.expire(e.Room, p.Before)
-	case *core.Skipped:
+	case *engine.Skipped:
 		t.format = NewestFormat
-	case *core.NodeKey:
+	case *engine.NodeKey:
 		return t.nodeKey(e, p)
-	case *core.UserCreated:
+	case *engine.UserCreated:
 		return t.createUser(e, p)
-	case *core.UserUpdated:
+	case *engine.UserUpdated:
 		return t.updateUser(e, p)
-	case *core.TokenRevoked:
+	case *engine.TokenRevoked:
 		return t.revoke(e, p)
-	case *core.TokenIssued:
+	case *engine.TokenIssued:
 		return t.signedIn(e, p)
-	case *core.AccountSet:
+	case *engine.AccountSet:
 		return t.setAccount(e, p)
-	case *core.UserBanned:
+	case *engine.UserBanned:
 		return t.ban(idKey(kindUserBan, e.User), banRecord{e.ID(), p.Reason, p.Until, p.By, p.Lifted})
-	case *core.NetBanned:
+	case *engine.NetBanned:
 		return t.ban(textKey(kindNetBan, p.Network), banRecord{e.ID(), p.Reason, p.Until, p.By, p.Lifted})
-	case *core.Invited:
+	case *engine.Invited:
 		return t.invitation(p.Invite, invitationRecord{e.ID(), p.Expires, p.Admin, p.Note, p.By, 0})
-	case *core.GroupInvited:
+	case *engine.GroupInvited:
 		return t.invitation(p.Invite, invitationRecord{e.ID(), p.Expires, false, p.Note, p.By, p.Uses})
-	case *core.InviteTaken:
+	case *engine.InviteTaken:
 		return t.addCount(idKey(kindInviteUses, p.Invite), 1)
-	case *core.RoomCreated:
+	case *engine.RoomCreated:
 		return errors.Join(t.createRoom(e, p), t.noteName(e))
-	case *core.RoomUpdated:
+	case *engine.RoomUpdated:
 		return errors.Join(t.updateRoom(e, p), t.noteName(e))
-	case *core.RoomDeleted:
+	case *engine.RoomDeleted:
 		return t.deleteRoom(e)
-	case *core.RoomArchived:
+	case *engine.RoomArchived:
 		return t.changeRoom(e.Room, func(r *roomRecord) { r.Archived = r.Archived.with(e.ID(), p.Archived) })
-	case *core.RoomDetails:
+	case *engine.RoomDetails:
 		return t.detailRoom(e, p)
-	case *core.Blocked:
+	case *engine.Blocked:
 		return t.block(e, p)
-	case *core.MemberSet:
+	case *engine.MemberSet:
 		return t.setMember(e.Room, e.User, e.ID(), p.Role)
-	case *core.Edited:
+	case *engine.Edited:
 		return t.edit(e, p)
-	case *core.Deleted:
+	case *engine.Deleted:
 		return t.remove(e, p)
-	case *core.Reacted:
+	case *engine.Reacted:
 		return t.react(e, p)
-	case *core.Read:
+	case *engine.Read:
 		return t.read(e, p)
-	case *core.Attached:
+	case *engine.Attached:
 		return t.attach(e, p)
-	case *core.AvatarSet:
+	case *engine.AvatarSet:
 		return t.setAvatar(e, p)
-	case *core.RecordSet:
+	case *engine.RecordSet:
 		return t.setRecord(e, p)
 	}
 	return nil

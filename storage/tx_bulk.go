@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // This file spares the batches of an import from another chat most of their reads, and makes their writes
@@ -23,7 +23,7 @@ const maxNonceGaps = 1 << 14
 
 // claimsToExtend reads the claims of the nonce with a key, which the caller then writes. Imported nonces
 // rise, so one seek tells that a user's next ones are free.
-func (t *Tx) claimsToExtend(e *core.Event, k []byte) ([]idPair, error) {
+func (t *Tx) claimsToExtend(e *engine.Event, k []byte) ([]idPair, error) {
 	gaps, imported := t.base.nonceGaps, e.Origin.Imported()
 	g, known := gaps[e.User]
 	switch inside := known && g.contains(k); {

@@ -1,26 +1,26 @@
 package storage
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // The picture of a user or room is a register of its record. Its content has an entry in the table
 // of what messages name, under the owner's ID twice, so that it is kept, copied and backed up alike.
 
-func (r *userRecord) avatar() core.StoredFile {
+func (r *userRecord) avatar() engine.StoredFile {
 	if r.deleted() {
-		return core.StoredFile{}
+		return engine.StoredFile{}
 	}
 	return r.Avatar.get()
 }
 
-func (r *roomRecord) avatar() core.StoredFile {
+func (r *roomRecord) avatar() engine.StoredFile {
 	if !r.Deleted.IsZero() {
-		return core.StoredFile{}
+		return engine.StoredFile{}
 	}
 	return r.Avatar.get()
 }
 
-func (t *Tx) setAvatar(e *core.Event, p *core.AvatarSet) error {
-	picture := core.StoredFile{Hash: p.Hash, Size: p.Size}
+func (t *Tx) setAvatar(e *engine.Event, p *engine.AvatarSet) error {
+	picture := engine.StoredFile{Hash: p.Hash, Size: p.Size}
 	if !e.Room.IsZero() {
 		return t.changeRoom(e.Room, func(r *roomRecord) { r.Avatar = r.Avatar.with(e.ID(), picture) })
 	}
@@ -28,7 +28,7 @@ func (t *Tx) setAvatar(e *core.Event, p *core.AvatarSet) error {
 }
 
 // keepAvatar replaces the entry of an owner whose picture has changed.
-func (t *Tx) keepAvatar(owner core.ID, before, now core.StoredFile) error {
+func (t *Tx) keepAvatar(owner engine.ID, before, now engine.StoredFile) error {
 	if before == now {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (t *Tx) keepAvatar(owner core.ID, before, now core.StoredFile) error {
 	if err != nil || now.Hash.IsZero() {
 		return err
 	}
-	r := fileRecord{files: []core.StoredFile{now}} // it counts for nobody's quota
+	r := fileRecord{files: []engine.StoredFile{now}} // it counts for nobody's quota
 	if err := t.set(k, r.append(nil)); err != nil {
 		return err
 	}
@@ -48,10 +48,10 @@ func (t *Tx) keepAvatar(owner core.ID, before, now core.StoredFile) error {
 }
 
 // AvatarOf implements engine.Avatars.
-func (s *Store) AvatarOf(owner core.ID) (h core.FileHash, err error) {
+func (s *Store) AvatarOf(owner engine.ID) (h engine.FileHash, err error) {
 	v, err := s.get(idKey(kindFiles, owner, owner))
 	if err == nil && v == nil {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
 		return h, err

@@ -3,17 +3,17 @@ package storage
 import (
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // banRecord is the register of the latest ban of a user or network. A lifted ban stays in it,
 // because older events may still arrive.
 type banRecord struct {
-	Version core.ID   `cbor:"1,keyasint"`
-	Reason  string    `cbor:"2,keyasint,omitempty"`
-	Until   core.Time `cbor:"3,keyasint,omitzero"`
-	By      core.ID   `cbor:"4,keyasint,omitzero"`
-	Lifted  bool      `cbor:"5,keyasint,omitempty"`
+	Version engine.ID   `cbor:"1,keyasint"`
+	Reason  string      `cbor:"2,keyasint,omitempty"`
+	Until   engine.Time `cbor:"3,keyasint,omitzero"`
+	By      engine.ID   `cbor:"4,keyasint,omitzero"`
+	Lifted  bool        `cbor:"5,keyasint,omitempty"`
 }
 
 func (t *Tx) ban(k []byte, r banRecord) error {
@@ -35,23 +35,23 @@ func (t *Tx) ban(k []byte, r banRecord) error {
 }
 
 // banOf parses a ban. It returns ErrNotFound if the ban was lifted.
-func banOf(k key, v []byte) (core.Ban, error) {
+func banOf(k key, v []byte) (engine.Ban, error) {
 	var r banRecord
 	if err := decodeRecord(v, &r); err != nil {
-		return core.Ban{}, err
+		return engine.Ban{}, err
 	}
 	if r.Lifted {
-		return core.Ban{}, core.ErrNotFound
+		return engine.Ban{}, engine.ErrNotFound
 	}
-	return core.Ban{User: k.ids[0], Network: k.text, Reason: r.Reason, CreatedAt: r.Version.Time(), Until: r.Until, By: r.By}, nil
+	return engine.Ban{User: k.ids[0], Network: k.text, Reason: r.Reason, CreatedAt: r.Version.Time(), Until: r.Until, By: r.By}, nil
 }
 
 // Bans implements engine.Registry.
-func (s *Store) Bans() (list []core.Ban, err error) {
+func (s *Store) Bans() (list []engine.Ban, err error) {
 	for _, kind := range []byte{kindUserBan, kindNetBan} {
 		err := s.scan([]byte{kind}, func(k key, v []byte) error {
 			b, err := banOf(k, v)
-			if errors.Is(err, core.ErrNotFound) {
+			if errors.Is(err, engine.ErrNotFound) {
 				return nil
 			}
 			list = append(list, b)
@@ -65,14 +65,14 @@ func (s *Store) Bans() (list []core.Ban, err error) {
 }
 
 // BanOf implements engine.Registry.
-func (s *Store) BanOf(subject core.Ban) (core.Ban, error) {
-	k := key{kind: kindUserBan, ids: [3]core.ID{subject.User}, numbers: 1}
+func (s *Store) BanOf(subject engine.Ban) (engine.Ban, error) {
+	k := key{kind: kindUserBan, ids: [3]engine.ID{subject.User}, numbers: 1}
 	if subject.Network != "" {
 		k = key{kind: kindNetBan, text: subject.Network}
 	}
 	v, err := orNotFound(s.get(k.build()))
 	if err != nil {
-		return core.Ban{}, err
+		return engine.Ban{}, err
 	}
 	return banOf(k, v)
 }

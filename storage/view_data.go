@@ -5,54 +5,54 @@ import (
 	"errors"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-// The data of a room, and the changed data of a message, are records (internal/core/app_data.go). Reading
+// The data of a room, and the changed data of a message, are records (engine/app_data.go). Reading
 // them costs a look-up for each message, but only in rooms in which the data of any has changed.
 
 // aboutChangedData names the cache entry that says whether a room is one of those. Its tag is
 // AboutAmended.
-const aboutChangedData core.SubjectKind = 'j'
+const aboutChangedData engine.SubjectKind = 'j'
 
 // dataChanged invalidates what a record of app data or of a room's rules changes.
-func (t *Tx) dataChanged(e *core.Event, p *core.RecordSet) error {
+func (t *Tx) dataChanged(e *engine.Event, p *engine.RecordSet) error {
 	switch {
-	case p.Type == core.RecordRoomData || p.Type == core.RecordRoomRule:
-		t.invalidate(core.About(core.AboutRoom, e.Room, core.ID{}))
+	case p.Type == engine.RecordRoomData || p.Type == engine.RecordRoomRule:
+		t.invalidate(engine.About(engine.AboutRoom, e.Room, engine.ID{}))
 		t.invalidate(publicTag)
-	case p.Type == core.RecordMessageData && !p.Message.IsZero():
+	case p.Type == engine.RecordMessageData && !p.Message.IsZero():
 		return t.change(e.Room, p.Message, func(*message) error { return nil }) // notes if the post is still to come
 	}
 	return nil
 }
 
-func readRoomData(g getter, room core.ID) (core.AppData, error) {
-	r, err := readRecord(g, room, core.RecordSet{Type: core.RecordRoomData})
-	if errors.Is(err, core.ErrNotFound) {
+func readRoomData(g getter, room engine.ID) (engine.AppData, error) {
+	r, err := readRecord(g, room, engine.RecordSet{Type: engine.RecordRoomData})
+	if errors.Is(err, engine.ErrNotFound) {
 		return "", nil
 	}
-	return core.AppData(dataOf(r)), err
+	return engine.AppData(dataOf(r)), err
 }
 
 // readRoomRules adds a room's rules to it. A value that is not a number, which an import may contain,
 // counts as none.
-func readRoomRules(g getter, room *core.Room) (err error) {
+func readRoomRules(g getter, room *engine.Room) (err error) {
 	rule := func(key string) int {
-		r, failed := readRecord(g, room.ID, core.RecordSet{Type: core.RecordRoomRule, Key: key})
+		r, failed := readRecord(g, room.ID, engine.RecordSet{Type: engine.RecordRoomRule, Key: key})
 		err = errors.Join(err, ignoreNotFound(failed))
 		n, _ := strconv.Atoi(r.Value)
 		return max(0, n)
 	}
-	if room.Moderated = rule(core.RuleAny) > 0; room.Moderated {
-		room.Announcement, room.SlowMode = rule(core.RuleAnnouncement) > 0, rule(core.RuleSlowMode)
+	if room.Moderated = rule(engine.RuleAny) > 0; room.Moderated {
+		room.Announcement, room.SlowMode = rule(engine.RuleAnnouncement) > 0, rule(engine.RuleSlowMode)
 	}
 	return err
 }
 
 // dataOf returns the value of a record; nil for null, and for what is not JSON, which an import may
 // contain.
-func dataOf(r core.RecordSet) json.RawMessage {
+func dataOf(r engine.RecordSet) json.RawMessage {
 	if data := []byte(r.Value); r.Value != "null" && json.Valid(data) {
 		return data
 	}
@@ -60,10 +60,10 @@ func dataOf(r core.RecordSet) json.RawMessage {
 }
 
 // hasChangedData reports whether the data of any message of a room has changed.
-func (s *Store) hasChangedData(room core.ID) (bool, error) {
-	tag := core.About(core.AboutAmended, room, core.ID{})
-	return cached(s.cache, core.About(aboutChangedData, room, core.ID{}), tag, tag, 0, func() (bool, error) {
-		it, err := s.within(textKey(kindRecord, core.RecordMessageData, room), textKey(kindRecord, core.RecordMessageData+removedType, room))
+func (s *Store) hasChangedData(room engine.ID) (bool, error) {
+	tag := engine.About(engine.AboutAmended, room, engine.ID{})
+	return cached(s.cache, engine.About(aboutChangedData, room, engine.ID{}), tag, tag, 0, func() (bool, error) {
+		it, err := s.within(textKey(kindRecord, engine.RecordMessageData, room), textKey(kindRecord, engine.RecordMessageData+removedType, room))
 		if err != nil {
 			return false, err
 		}
@@ -72,7 +72,7 @@ func (s *Store) hasChangedData(room core.ID) (bool, error) {
 }
 
 // withChangedData is withData for messages of one room.
-func (s *Store) withChangedData(g getter, list ...*core.Message) error {
+func (s *Store) withChangedData(g getter, list ...*engine.Message) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -84,10 +84,10 @@ func (s *Store) withChangedData(g getter, list ...*core.Message) error {
 }
 
 // withData gives a message its changed data, if it has any.
-func withData(g getter, m *core.Message) error {
-	r, err := readRecord(g, m.Room, core.RecordSet{Type: core.RecordMessageData, Message: m.ID})
+func withData(g getter, m *engine.Message) error {
+	r, err := readRecord(g, m.Room, engine.RecordSet{Type: engine.RecordMessageData, Message: m.ID})
 	switch {
-	case errors.Is(err, core.ErrNotFound):
+	case errors.Is(err, engine.ErrNotFound):
 		return nil
 	case err != nil || m.Deleted:
 		return err

@@ -5,32 +5,32 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // An Expired event removes the oldest messages of a room in its own batch, with all that is stored
 // about them, and a post's log entry becomes a Skipped event. Events about such a message that arrive
 // later derive nothing. So the views are the same in any order, and no reader has to filter.
 //
-// The writer keeps each step small (internal/core/expiry.go). A node that receives a later step first, from
+// The writer keeps each step small (engine/expiry.go). A node that receives a later step first, from
 // another origin, removes more at once.
 //
 // Rejected: hiding messages at once and removing them later. Every reader would need a filter, and
 // the check a rule for each view that is half removed.
 
-func parseExpiry(v []byte, err error) (core.ID, error) {
+func parseExpiry(v []byte, err error) (engine.ID, error) {
 	if err != nil || v == nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	return parseID(v)
 }
 
 // ExpiredBefore returns the ID below which a room's messages have expired; zero if none has.
-func (s *Store) ExpiredBefore(room core.ID) (core.ID, error) {
+func (s *Store) ExpiredBefore(room engine.ID) (engine.ID, error) {
 	return parseExpiry(s.get(idKey(kindExpiry, room)))
 }
 
-func (s *Store) lastExpired() (last core.Stamp, err error) {
+func (s *Store) lastExpired() (last engine.Stamp, err error) {
 	err = s.scan([]byte{kindExpiry}, func(_ key, v []byte) error {
 		before, err := parseID(v)
 		last = max(last, before.Stamp())
@@ -40,26 +40,26 @@ func (s *Store) lastExpired() (last core.Stamp, err error) {
 }
 
 // subjectOf returns the message that an event changes; zero if there is none.
-func subjectOf(e *core.Event) core.ID {
+func subjectOf(e *engine.Event) engine.ID {
 	switch p := e.Payload.(type) {
-	case *core.Edited:
+	case *engine.Edited:
 		return p.Message
-	case *core.Deleted:
+	case *engine.Deleted:
 		return p.Message
-	case *core.Reacted:
+	case *engine.Reacted:
 		return p.Message
-	case *core.Attached:
+	case *engine.Attached:
 		return p.Message
-	case *core.RecordSet:
+	case *engine.RecordSet:
 		if !p.OutlivesOwner() {
 			return p.Message
 		}
 	}
-	return core.ID{}
+	return engine.ID{}
 }
 
 // hasExpired reads nothing for a message that is newer than all that have expired.
-func (t *Tx) hasExpired(room, message core.ID) bool {
+func (t *Tx) hasExpired(room, message engine.ID) bool {
 	if message.Stamp() > t.expired || message.IsZero() {
 		return false
 	}
@@ -71,11 +71,11 @@ func (t *Tx) hasExpired(room, message core.ID) bool {
 // expiry is the removal of a room's messages from one ID up to, and without, another.
 type expiry struct {
 	*Tx
-	room, from, to core.ID
-	roots          map[core.ID]bool // of threads that lose replies
+	room, from, to engine.ID
+	roots          map[engine.ID]bool // of threads that lose replies
 }
 
-func (t *Tx) expire(room, before core.ID) error {
+func (t *Tx) expire(room, before engine.ID) error {
 	k := idKey(kindExpiry, room)
 	from, err := parseExpiry(t.get(k))
 	if err != nil || before.Compare(from) <= 0 || room.IsZero() {
@@ -86,11 +86,11 @@ func (t *Tx) expire(room, before core.ID) error {
 	}
 	t.expired = max(t.expired, before.Stamp())
 	t.invalidateMessages(room)
-	x := &expiry{t, room, from, before, map[core.ID]bool{}}
+	x := &expiry{t, room, from, before, map[engine.ID]bool{}}
 	return errors.Join(t.set(k, before[:]), x.messages(), x.indexes(), x.threads(), t.deleteRecordsWithin(room, from, previousID(before)))
 }
 
-func previousID(id core.ID) core.ID {
+func previousID(id engine.ID) engine.ID {
 	for i := idSize - 1; i >= 0; i-- {
 		if id[i]--; id[i] != 0xFF {
 			break
@@ -128,11 +128,11 @@ func (t *Tx) keysWithin(lower, upper []byte) (keys [][]byte) {
 
 // keysOf lists the keys that have the room and an expiring message after a prefix.
 func (x *expiry) keysOf(prefix []byte) [][]byte {
-	bound := func(id core.ID) []byte { return slices.Concat(prefix, x.room[:], id[:], []byte{noSuffix}) }
+	bound := func(id engine.ID) []byte { return slices.Concat(prefix, x.room[:], id[:], []byte{noSuffix}) }
 	return x.keysWithin(bound(x.from), bound(x.to))
 }
 
-func (x *expiry) has(id core.ID) bool { return id.Compare(x.from) >= 0 && id.Compare(x.to) < 0 }
+func (x *expiry) has(id engine.ID) bool { return id.Compare(x.from) >= 0 && id.Compare(x.to) < 0 }
 
 func (x *expiry) messages() error {
 	parts := x.entriesWithin(messageKey(x.room, x.from, subPost), messageKey(x.room, x.to, subPost))
@@ -216,7 +216,7 @@ func (x *expiry) threads() error {
 		}
 	}
 	for _, k := range users {
-		root := core.ID(k[len(k)-1-2*idSize:])
+		root := engine.ID(k[len(k)-1-2*idSize:])
 		x.changeParticipant(lastID(k), x.room, root)
 		count := threadKey(threadCount, x.room, root)
 		v, err := x.get(count)

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The content that messages name, under a key for each message. It is derived from events of
@@ -14,12 +14,12 @@ import (
 
 // fileRecord is what one message needs.
 type fileRecord struct {
-	version core.ID // of the event; if there are several, the first counts
-	user    core.ID
-	files   []core.StoredFile
+	version engine.ID // of the event; if there are several, the first counts
+	user    engine.ID
+	files   []engine.StoredFile
 }
 
-const storedFileSize = len(core.FileHash{}) + 8
+const storedFileSize = len(engine.FileHash{}) + 8
 
 func (r *fileRecord) append(dst []byte) []byte {
 	dst = append(append(dst, r.version[:]...), r.user[:]...)
@@ -33,9 +33,9 @@ func parseFiles(b []byte) (r fileRecord, err error) {
 	if len(b) < 2*idSize || (len(b)-2*idSize)%storedFileSize != 0 {
 		return r, errRecord
 	}
-	r.version, r.user = core.ID(b[:idSize]), core.ID(b[idSize:2*idSize])
+	r.version, r.user = engine.ID(b[:idSize]), engine.ID(b[idSize:2*idSize])
 	for b = b[2*idSize:]; len(b) > 0; b = b[storedFileSize:] {
-		f := core.StoredFile{Hash: core.FileHash(b[:len(core.FileHash{})])}
+		f := engine.StoredFile{Hash: engine.FileHash(b[:len(engine.FileHash{})])}
 		f.Size = int64(binary.BigEndian.Uint64(b[len(f.Hash):]))
 		r.files = append(r.files, f)
 	}
@@ -50,7 +50,7 @@ func (r *fileRecord) bytes() (n int) {
 }
 
 // attach applies the event that says what a message needs.
-func (t *Tx) attach(e *core.Event, p *core.Attached) error {
+func (t *Tx) attach(e *engine.Event, p *engine.Attached) error {
 	room, err := readRoomRecord(t, e.Room)
 	if err != nil || !room.Deleted.IsZero() {
 		return err
@@ -95,7 +95,7 @@ func (t *Tx) release(k, v []byte) error {
 }
 
 // releaseMessage is for a deleted message.
-func (t *Tx) releaseMessage(room, id core.ID) error {
+func (t *Tx) releaseMessage(room, id engine.ID) error {
 	k := idKey(kindFiles, room, id)
 	v, err := t.get(k)
 	if err != nil {
@@ -105,7 +105,7 @@ func (t *Tx) releaseMessage(room, id core.ID) error {
 }
 
 // releaseRoom is for all messages of a deleted room.
-func (t *Tx) releaseRoom(room core.ID) error {
+func (t *Tx) releaseRoom(room engine.ID) error {
 	prefix, keys := appendIDs(nil, kindFiles, room), map[string]bool{}
 	err := t.s.scan(prefix, func(k key, _ []byte) error { keys[string(k.build())] = true; return nil })
 	if err != nil {
@@ -129,7 +129,7 @@ func (t *Tx) releaseRoom(room core.ID) error {
 }
 
 // FileBytes returns the size of the files in a user's messages.
-func (s *Store) FileBytes(user core.ID) (int64, error) {
+func (s *Store) FileBytes(user engine.ID) (int64, error) {
 	v, err := s.get(idKey(kindFileBytes, user))
 	if err != nil {
 		return 0, err
@@ -140,13 +140,13 @@ func (s *Store) FileBytes(user core.ID) (int64, error) {
 
 // NamedFiles calls fn for all content that messages name, in no order, and more than once for
 // content that several messages name.
-func (s *Store) NamedFiles(fn func(core.StoredFile) error) error {
-	return s.FileUses(func(_, _ core.ID, f core.StoredFile) error { return fn(f) })
+func (s *Store) NamedFiles(fn func(engine.StoredFile) error) error {
+	return s.FileUses(func(_, _ engine.ID, f engine.StoredFile) error { return fn(f) })
 }
 
 // FileUses calls fn for each content of each message. Of an avatar both IDs are its owner's.
-func (s *Store) FileUses(fn func(room, message core.ID, f core.StoredFile) error) error {
-	each := func(room, message core.ID, files []core.StoredFile) error {
+func (s *Store) FileUses(fn func(room, message engine.ID, f engine.StoredFile) error) error {
+	each := func(room, message engine.ID, files []engine.StoredFile) error {
 		for _, f := range files {
 			if err := fn(room, message, f); err != nil {
 				return err

@@ -3,7 +3,7 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
@@ -16,21 +16,21 @@ const (
 // the first message that does not fit a page (see pageFill).
 type source interface {
 	// older yields at most n messages before an id, newest first; zero is the end.
-	older(before core.ID, n int) ([]*message, error)
+	older(before engine.ID, n int) ([]*message, error)
 	// newer yields at most n messages after an id, oldest first. If inclusive, it
 	// begins with the message of that id.
-	newer(from core.ID, inclusive bool, n int) ([]*message, error)
+	newer(from engine.ID, inclusive bool, n int) ([]*message, error)
 }
 
 // History implements engine.Pages.
-func (s *Store) History(room core.ID, r core.Range, reader core.ID) (core.Page, error) {
+func (s *Store) History(room engine.ID, r engine.Range, reader engine.ID) (engine.Page, error) {
 	return s.history(room, r, reader, r.Collapsed)
 }
 
-func (s *Store) history(room core.ID, r core.Range, reader core.ID, omitUndone bool) (core.Page, error) {
+func (s *Store) history(room engine.ID, r engine.Range, reader engine.ID, omitUndone bool) (engine.Page, error) {
 	it, err := s.messages(room)
 	if err != nil {
-		return core.Page{}, err
+		return engine.Page{}, err
 	}
 	t := &timeline{it: it, room: room}
 	src := source(t)
@@ -45,9 +45,9 @@ func (s *Store) history(room core.ID, r core.Range, reader core.ID, omitUndone b
 }
 
 // newestMessages returns the last n messages of a room's timeline, however large they are.
-func (s *Store) newestMessages(room core.ID, n int) (all core.Page, err error) {
-	for r := (core.Range{Limit: n, Collapsed: true}); ; r.Before, r.Limit = *all.Prev, n-len(all.Items) {
-		p, err := s.history(room, r, core.ID{}, false)
+func (s *Store) newestMessages(room engine.ID, n int) (all engine.Page, err error) {
+	for r := (engine.Range{Limit: n, Collapsed: true}); ; r.Before, r.Limit = *all.Prev, n-len(all.Items) {
+		p, err := s.history(room, r, engine.ID{}, false)
 		all.Items, all.Prev = append(p.Items, all.Items...), p.Prev
 		if err != nil || p.Prev == nil || len(all.Items) == n {
 			return all, err
@@ -56,43 +56,43 @@ func (s *Store) newestMessages(room core.ID, n int) (all core.Page, err error) {
 }
 
 // Replies implements engine.Pages.
-func (s *Store) Replies(room, parent core.ID, r core.Range, reader core.ID) (core.Page, error) {
-	mark := s.Mark(core.About(core.AboutAmended, room, core.ID{}))
+func (s *Store) Replies(room, parent engine.ID, r engine.Range, reader engine.ID) (engine.Page, error) {
+	mark := s.Mark(engine.About(engine.AboutAmended, room, engine.ID{}))
 	it, err := s.messages(room)
 	if err != nil {
-		return core.Page{}, err
+		return engine.Page{}, err
 	}
 	index, err := instant{it}.iter(appendIDs(nil, kindReply, room, parent))
 	if err != nil {
-		return core.Page{}, done(it, err)
+		return engine.Page{}, done(it, err)
 	}
 	p, err := s.page(&thread{index, it, room, parent}, instant{it}, r, reader)
 	if n := len(p.Items); n > 0 {
-		s.cache.set(&entry{key: roomOfKey(p.Items[n-1].ID), deps: [2]core.Mark{mark, mark}, value: room}, entryCost)
+		s.cache.set(&entry{key: roomOfKey(p.Items[n-1].ID), deps: [2]engine.Mark{mark, mark}, value: room}, entryCost)
 	}
 	return p, done(it, done(index, err))
 }
 
 // page reads the messages of a range, and whether there are more on either side.
-func (s *Store) page(src source, at instant, r core.Range, reader core.ID) (core.Page, error) {
+func (s *Store) page(src source, at instant, r engine.Range, reader engine.ID) (engine.Page, error) {
 	list, prev, next, err := slice(src, r)
 	if err != nil {
-		return core.Page{}, err
+		return engine.Page{}, err
 	}
-	p := core.Page{Items: make([]core.Message, 0, len(list))}
+	p := engine.Page{Items: make([]engine.Message, 0, len(list))}
 	for _, m := range list {
 		out, err := m.showTo(s, reader)
 		if err != nil {
-			return core.Page{}, err
+			return engine.Page{}, err
 		}
 		p.Items = append(p.Items, out)
 	}
-	items := make([]*core.Message, len(p.Items))
+	items := make([]*engine.Message, len(p.Items))
 	for i := range items {
 		items[i] = &p.Items[i]
 	}
 	if err := s.complete(at, items...); err != nil {
-		return core.Page{}, err
+		return engine.Page{}, err
 	}
 	first, last := r.After, r.Before // an empty page has the cursors of its place
 	switch n := len(list); {
@@ -113,7 +113,7 @@ func (s *Store) page(src source, at instant, r core.Range, reader core.ID) (core
 // slice returns the messages of a range, oldest first, and whether there are more before and
 // after them. In the direction of the scan it finds out by reading one message more than
 // requested, in the other by a single step.
-func slice(src source, r core.Range) (list []*message, prev, next bool, err error) {
+func slice(src source, r engine.Range) (list []*message, prev, next bool, err error) {
 	n := pageLimit(r.Limit)
 	switch {
 	case !r.After.IsZero():
@@ -137,7 +137,7 @@ func slice(src source, r core.Range) (list []*message, prev, next bool, err erro
 	return list, prev, len(beyond) > 0, err
 }
 
-func sliceAfter(src source, after core.ID, n int) (list []*message, prev, next bool, err error) {
+func sliceAfter(src source, after engine.ID, n int) (list []*message, prev, next bool, err error) {
 	if list, err = src.newer(after, false, n+1); err != nil {
 		return nil, false, false, err
 	}
@@ -152,7 +152,7 @@ func sliceAfter(src source, after core.ID, n int) (list []*message, prev, next b
 
 // sliceAround returns a page of which half is older than the message. The rest is the message
 // itself and newer ones.
-func sliceAround(src source, around core.ID, n int) (list []*message, prev, next bool, err error) {
+func sliceAround(src source, around engine.ID, n int) (list []*message, prev, next bool, err error) {
 	if list, err = src.older(around, n/2+1); err != nil {
 		return nil, false, false, err
 	}
@@ -209,13 +209,13 @@ func (f *pageFill) over() bool { return f.messages > 1 && f.bytes > pagesize.Max
 // scan that reads nothing else.
 type timeline struct {
 	it   *iterator
-	room core.ID
+	room engine.ID
 
 	asides *asideSkipper // nil: asides are listed too
 	undone *undoneFilter
 }
 
-func (t *timeline) older(before core.ID, n int) (list []*message, err error) {
+func (t *timeline) older(before engine.ID, n int) (list []*message, err error) {
 	ok := false
 	if before.IsZero() {
 		ok = t.it.Last()
@@ -225,7 +225,7 @@ func (t *timeline) older(before core.ID, n int) (list []*message, err error) {
 	return t.take(ok, true, n)
 }
 
-func (t *timeline) newer(from core.ID, inclusive bool, n int) ([]*message, error) {
+func (t *timeline) newer(from engine.ID, inclusive bool, n int) ([]*message, error) {
 	sub := byte(subPost)
 	if !inclusive {
 		sub = subLast + 1
@@ -268,19 +268,19 @@ func (t *timeline) close(err error) error { return done(t.it, t.asides.close(t.u
 // thread is the replies to a message: an index of IDs, each of which is looked up.
 type thread struct {
 	index, it    *iterator
-	room, parent core.ID
+	room, parent engine.ID
 }
 
-func (t *thread) key(id core.ID) []byte { return idKey(kindReply, t.room, t.parent, id) }
+func (t *thread) key(id engine.ID) []byte { return idKey(kindReply, t.room, t.parent, id) }
 
-func (t *thread) older(before core.ID, n int) ([]*message, error) {
+func (t *thread) older(before engine.ID, n int) ([]*message, error) {
 	if before.IsZero() {
 		return t.take(t.index.Last(), t.index.Prev, n)
 	}
 	return t.take(t.index.SeekLT(t.key(before)), t.index.Prev, n)
 }
 
-func (t *thread) newer(from core.ID, inclusive bool, n int) ([]*message, error) {
+func (t *thread) newer(from engine.ID, inclusive bool, n int) ([]*message, error) {
 	ok := t.index.SeekGE(t.key(from))
 	if ok && !inclusive && slices.Equal(t.index.Key(), t.key(from)) {
 		ok = t.index.Next()
@@ -310,20 +310,20 @@ func (t *thread) take(ok bool, step func() bool, n int) (list []*message, err er
 }
 
 // Last implements engine.Pages.
-func (s *Store) Last(room core.ID) (core.ID, error) {
-	a := core.About(core.AboutContent, room, core.ID{})
-	return cached(s.cache, a, a, a, 0, func() (core.ID, error) { return s.readLast(room) })
+func (s *Store) Last(room engine.ID) (engine.ID, error) {
+	a := engine.About(engine.AboutContent, room, engine.ID{})
+	return cached(s.cache, a, a, a, 0, func() (engine.ID, error) { return s.readLast(room) })
 }
 
-func (s *Store) readLast(room core.ID) (core.ID, error) {
+func (s *Store) readLast(room engine.ID) (engine.ID, error) {
 	it, err := s.messages(room)
 	if err != nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	t := timeline{it: it, room: room}
-	list, err := t.older(core.ID{}, 1)
+	list, err := t.older(engine.ID{}, 1)
 	if err = t.close(err); err != nil || len(list) == 0 {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	return list[0].id, nil
 }

@@ -1,22 +1,22 @@
 package storage
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // invitationRecord is the content of an invitation. Keys of kinds I and T say whether it was used
 // or revoked.
 type invitationRecord struct {
-	Version core.ID   `cbor:"1,keyasint"`
-	Expires core.Time `cbor:"2,keyasint"`
-	Admin   bool      `cbor:"3,keyasint,omitempty"`
-	Note    string    `cbor:"4,keyasint,omitempty"`
-	By      core.ID   `cbor:"5,keyasint,omitzero"`
-	Uses    int       `cbor:"6,keyasint,omitempty"` // 0: one
+	Version engine.ID   `cbor:"1,keyasint"`
+	Expires engine.Time `cbor:"2,keyasint"`
+	Admin   bool        `cbor:"3,keyasint,omitempty"`
+	Note    string      `cbor:"4,keyasint,omitempty"`
+	By      engine.ID   `cbor:"5,keyasint,omitzero"`
+	Uses    int         `cbor:"6,keyasint,omitempty"` // 0: one
 }
 
 // invitation stores a record, unless a later event has set it.
-func (t *Tx) invitation(invite core.ID, r invitationRecord) error {
+func (t *Tx) invitation(invite engine.ID, r invitationRecord) error {
 	k := idKey(kindInvitation, invite)
 	v, err := t.get(k)
 	if err != nil {
@@ -36,30 +36,30 @@ func (t *Tx) invitation(invite core.ID, r invitationRecord) error {
 }
 
 // InviteUses implements engine.InviteCounter.
-func (s *Store) InviteUses(invite core.ID) (int, error) {
+func (s *Store) InviteUses(invite engine.ID) (int, error) {
 	return readCount(s, idKey(kindInviteUses, invite))
 }
 
 // InviteUses implements engine.InviteCounter.
-func (t *Tx) InviteUses(invite core.ID) (int, error) {
+func (t *Tx) InviteUses(invite engine.ID) (int, error) {
 	return readCount(t, idKey(kindInviteUses, invite))
 }
 
 // Invitation implements engine.Registry.
-func (s *Store) Invitation(id core.ID) (core.Invitation, error) {
+func (s *Store) Invitation(id engine.ID) (engine.Invitation, error) {
 	v, err := orNotFound(s.get(idKey(kindInvitation, id)))
 	if err != nil {
-		return core.Invitation{}, err
+		return engine.Invitation{}, err
 	}
 	return s.invitation(id, v)
 }
 
-func (s *Store) invitation(id core.ID, v []byte) (core.Invitation, error) {
+func (s *Store) invitation(id engine.ID, v []byte) (engine.Invitation, error) {
 	var r invitationRecord
 	if err := decodeRecord(v, &r); err != nil {
-		return core.Invitation{}, err
+		return engine.Invitation{}, err
 	}
-	i := core.Invitation{ID: id, Admin: r.Admin, Note: r.Note, CreatedAt: id.Time(), ExpiresAt: r.Expires, By: r.By}
+	i := engine.Invitation{ID: id, Admin: r.Admin, Note: r.Note, CreatedAt: id.Time(), ExpiresAt: r.Expires, By: r.By}
 	var err error
 	if i.Used, err = s.InviteUsed(id); err != nil {
 		return i, err
@@ -78,14 +78,14 @@ func (s *Store) invitation(id core.ID, v []byte) (core.Invitation, error) {
 }
 
 // Invitations implements engine.Registry. It returns the newest first, because IDs sort by time.
-func (s *Store) Invitations(limit int) (list []core.Invitation, err error) {
+func (s *Store) Invitations(limit int) (list []engine.Invitation, err error) {
 	it, err := s.iter([]byte{kindInvitation})
 	if err != nil {
 		return nil, err
 	}
 	for ok := it.Last(); ok && len(list) < limit && err == nil; ok = it.Prev() {
 		var k key
-		var i core.Invitation
+		var i engine.Invitation
 		if k, err = parseKey(it.Key()); err == nil {
 			i, err = s.invitation(k.ids[0], it.Value())
 		}

@@ -4,14 +4,14 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // memberReg is the register of one membership. A member who left stays in it, because older
 // events may still arrive. The lists of members contain only those who are in the room.
 type memberReg struct {
-	version core.ID
-	role    core.Role
+	version engine.ID
+	role    engine.Role
 }
 
 func parseMember(b []byte) (m memberReg, err error) {
@@ -21,7 +21,7 @@ func parseMember(b []byte) (m memberReg, err error) {
 	if len(b) != idSize+1 {
 		return memberReg{}, errRecord
 	}
-	return memberReg{core.ID(b[:idSize]), core.Role(b[idSize])}, nil
+	return memberReg{engine.ID(b[:idSize]), engine.Role(b[idSize])}, nil
 }
 
 func (m memberReg) encode() []byte {
@@ -29,21 +29,21 @@ func (m memberReg) encode() []byte {
 }
 
 // knownRole maps roles of later versions to RoleMember.
-func knownRole(r core.Role) core.Role {
-	if r > core.RoleOwner {
-		return core.RoleMember
+func knownRole(r engine.Role) engine.Role {
+	if r > engine.RoleOwner {
+		return engine.RoleMember
 	}
 	return r
 }
 
-func parseRole(b []byte) (core.Role, error) {
+func parseRole(b []byte) (engine.Role, error) {
 	if len(b) != 1 {
-		return core.RoleNone, errRecord
+		return engine.RoleNone, errRecord
 	}
-	return knownRole(core.Role(b[0])), nil
+	return knownRole(engine.Role(b[0])), nil
 }
 
-func readMember(g getter, room, user core.ID) (memberReg, error) {
+func readMember(g getter, room, user engine.ID) (memberReg, error) {
 	v, err := g.get(idKey(kindMemberReg, room, user))
 	if err != nil {
 		return memberReg{}, err
@@ -51,35 +51,35 @@ func readMember(g getter, room, user core.ID) (memberReg, error) {
 	return parseMember(v)
 }
 
-func readRole(g getter, room, user core.ID) (core.Role, error) {
+func readRole(g getter, room, user engine.ID) (engine.Role, error) {
 	m, err := readMember(g, room, user)
 	return knownRole(m.role), err
 }
 
 // Role implements engine.Reader.
-func (s *Store) Role(room, user core.ID) (core.Role, error) {
+func (s *Store) Role(room, user engine.ID) (engine.Role, error) {
 	// The user's list of rooms saves an entry and a read for each room that they open.
-	list := core.About(core.AboutRoomsOf, user, core.ID{})
+	list := engine.About(engine.AboutRoomsOf, user, engine.ID{})
 	if e, ok := s.cache.find(&list); ok {
-		rooms, _ := e.value.([]core.Membership)
-		if i, found := slices.BinarySearchFunc(rooms, room, func(m core.Membership, id core.ID) int { return m.Room.Compare(id) }); found {
+		rooms, _ := e.value.([]engine.Membership)
+		if i, found := slices.BinarySearchFunc(rooms, room, func(m engine.Membership, id engine.ID) int { return m.Room.Compare(id) }); found {
 			s.cache.hits.Add(1)
 			return rooms[i].Role, nil
 		}
 	}
-	a := core.About(core.AboutRole, room, user)
-	return cached(s.cache, a, a, a, 0, func() (core.Role, error) { return readRole(s, room, user) })
+	a := engine.About(engine.AboutRole, room, user)
+	return cached(s.cache, a, a, a, 0, func() (engine.Role, error) { return readRole(s, room, user) })
 }
 
 // Role implements engine.Reader.
-func (t *Tx) Role(room, user core.ID) (core.Role, error) {
-	if t.unchanged(core.About(core.AboutRole, room, user)) {
+func (t *Tx) Role(room, user engine.ID) (engine.Role, error) {
+	if t.unchanged(engine.About(engine.AboutRole, room, user)) {
 		return t.s.Role(room, user)
 	}
 	return readRole(t, room, user)
 }
 
-func (t *Tx) setMember(room, user, version core.ID, role core.Role) error {
+func (t *Tx) setMember(room, user, version engine.ID, role engine.Role) error {
 	old, err := readMember(t, room, user)
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (t *Tx) setMember(room, user, version core.ID, role core.Role) error {
 	if err := t.set(idKey(kindMemberReg, room, user), now.encode()); err != nil {
 		return err
 	}
-	t.invalidate(core.About(core.AboutRole, room, user))
+	t.invalidate(engine.About(engine.AboutRole, room, user))
 	if old.version.IsZero() {
 		t.noteNewMember(room, user)
 	}
@@ -99,12 +99,12 @@ func (t *Tx) setMember(room, user, version core.ID, role core.Role) error {
 }
 
 // listMember updates both lists of members, and their count.
-func (t *Tx) listMember(room, user core.ID, before, after core.Role) error {
+func (t *Tx) listMember(room, user engine.ID, before, after engine.Role) error {
 	if before == after {
 		return nil
 	}
 	byRoom, byUser := idKey(kindRoomMember, room, user), idKey(kindUserRoom, user, room)
-	if after == core.RoleNone {
+	if after == engine.RoleNone {
 		t.note(t.del(byRoom))
 		t.note(t.del(byUser))
 	} else {
@@ -113,13 +113,13 @@ func (t *Tx) listMember(room, user core.ID, before, after core.Role) error {
 	}
 	t.note(t.indexMember(room, user, after))
 	t.movesMembers = true
-	t.invalidate(core.About(core.AboutRoomsOf, user, core.ID{}))
-	t.invalidate(core.About(core.AboutRoom, room, core.ID{}))
+	t.invalidate(engine.About(engine.AboutRoomsOf, user, engine.ID{}))
+	t.invalidate(engine.About(engine.AboutRoom, room, engine.ID{}))
 	by := 0
 	switch {
-	case before == core.RoleNone:
+	case before == engine.RoleNone:
 		by = 1
-	case after == core.RoleNone:
+	case after == engine.RoleNone:
 		by = -1
 	}
 	if by == 0 {
@@ -130,17 +130,17 @@ func (t *Tx) listMember(room, user core.ID, before, after core.Role) error {
 
 // Members implements engine.Pages. For a member whose account has not arrived yet, it returns only
 // the ID.
-func (s *Store) Members(room, after core.ID, limit int) ([]core.Member, error) {
+func (s *Store) Members(room, after engine.ID, limit int) ([]engine.Member, error) {
 	list, err := s.roomMembers(room, after, limit)
 	if err != nil {
 		return nil, err
 	}
-	members := make([]core.Member, len(list))
+	members := make([]engine.Member, len(list))
 	for i, m := range list {
 		members[i].ID, members[i].RoomRole = m.Room, m.Role
 		if u, err := s.User(m.Room); err == nil {
 			members[i].User = u
-		} else if !errors.Is(err, core.ErrNotFound) {
+		} else if !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}
 	}
@@ -149,12 +149,12 @@ func (s *Store) Members(room, after core.ID, limit int) ([]core.Member, error) {
 
 // aboutFirstMembers names the cache entry of a room's first members, with their number. Every post to a
 // direct room needs two, and opening a room needs a page.
-const aboutFirstMembers core.SubjectKind = 'p'
+const aboutFirstMembers engine.SubjectKind = 'p'
 
 // roomMembers returns memberships whose field Room holds the user's ID. Do not change them.
-func (s *Store) roomMembers(room, after core.ID, limit int) ([]core.Membership, error) {
-	read := func() (list []core.Membership, err error) {
-		err = s.memberships(kindRoomMember, room, after, func(m core.Membership) (bool, error) {
+func (s *Store) roomMembers(room, after engine.ID, limit int) ([]engine.Membership, error) {
+	read := func() (list []engine.Membership, err error) {
+		err = s.memberships(kindRoomMember, room, after, func(m engine.Membership) (bool, error) {
 			list = append(list, m)
 			return len(list) < limit, nil
 		})
@@ -163,8 +163,8 @@ func (s *Store) roomMembers(room, after core.ID, limit int) ([]core.Membership, 
 	if limit < 1 || limit > maxPage+1 || !after.IsZero() {
 		return read()
 	}
-	tag := core.About(core.AboutRoom, room, core.ID{})
-	return cached(s.cache, core.About(aboutFirstMembers, room, core.ID{byte(limit), byte(limit >> 8)}), tag, tag, 0, read)
+	tag := engine.About(engine.AboutRoom, room, engine.ID{})
+	return cached(s.cache, engine.About(aboutFirstMembers, room, engine.ID{byte(limit), byte(limit >> 8)}), tag, tag, 0, read)
 }
 
 // These many of a user's rooms are cached, because every session that opens needs them. Nearly all
@@ -173,15 +173,15 @@ var cachedRooms = [...]int{32, 1000}
 
 // RoomsOf implements engine.Pages. It skips deleted rooms, and those whose creation has not
 // arrived yet.
-func (s *Store) RoomsOf(user, after core.ID, limit int) ([]core.Membership, error) {
+func (s *Store) RoomsOf(user, after engine.ID, limit int) ([]engine.Membership, error) {
 	if !after.IsZero() {
 		return s.roomsPage(aboutRoomsPage, s.roomsAfter, user, after, limit)
 	}
 	limit = max(limit, 1)
-	a := core.About(core.AboutRoomsOf, user, core.ID{})
+	a := engine.About(engine.AboutRoomsOf, user, engine.ID{})
 	for i, size := range cachedRooms {
-		all, err := cached(s.cache, core.About(core.AboutRoomsOf, user, core.ID{byte(i)}), a, a, 0, func() ([]core.Membership, error) {
-			return s.roomsAfter(user, core.ID{}, size+1)
+		all, err := cached(s.cache, engine.About(engine.AboutRoomsOf, user, engine.ID{byte(i)}), a, a, 0, func() ([]engine.Membership, error) {
+			return s.roomsAfter(user, engine.ID{}, size+1)
 		})
 		if err != nil {
 			return nil, err
@@ -193,8 +193,8 @@ func (s *Store) RoomsOf(user, after core.ID, limit int) ([]core.Membership, erro
 	return s.roomsAfter(user, after, limit)
 }
 
-func (s *Store) roomsAfter(user, after core.ID, limit int) (list []core.Membership, err error) {
-	err = s.memberships(kindUserRoom, user, after, func(m core.Membership) (bool, error) {
+func (s *Store) roomsAfter(user, after engine.ID, limit int) (list []engine.Membership, err error) {
+	err = s.memberships(kindUserRoom, user, after, func(m engine.Membership) (bool, error) {
 		list, err = s.appendRoom(list, m)
 		return len(list) < limit, err
 	})
@@ -202,9 +202,9 @@ func (s *Store) roomsAfter(user, after core.ID, limit int) (list []core.Membersh
 }
 
 // appendRoom appends a membership if its room exists.
-func (s *Store) appendRoom(list []core.Membership, m core.Membership) ([]core.Membership, error) {
+func (s *Store) appendRoom(list []engine.Membership, m engine.Membership) ([]engine.Membership, error) {
 	_, err := s.Room(m.Room)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return list, nil
 	}
 	if err == nil {
@@ -214,12 +214,12 @@ func (s *Store) appendRoom(list []core.Membership, m core.Membership) ([]core.Me
 }
 
 // memberships calls fn for the members of a room or the rooms of a user, depending on kind.
-func (s *Store) memberships(kind byte, of, after core.ID, fn func(core.Membership) (bool, error)) error {
+func (s *Store) memberships(kind byte, of, after engine.ID, fn func(engine.Membership) (bool, error)) error {
 	return s.listAfter(appendIDs(nil, kind, of), idKey(kind, of, after), func(k key, v []byte) (bool, error) {
 		role, err := parseRole(v)
 		if err != nil {
 			return false, err
 		}
-		return fn(core.Membership{Room: k.ids[1], Role: role})
+		return fn(engine.Membership{Room: k.ids[1], Role: role})
 	})
 }

@@ -3,12 +3,12 @@ package storage
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // targets returns the users whom the message mentions in its present form, sorted and without
 // duplicates. The zero ID stands for the whole room. Authors cannot mention themselves.
-func (m *message) targets() []core.ID {
+func (m *message) targets() []engine.ID {
 	if !m.visible() || !m.deleted.IsZero() {
 		return nil
 	}
@@ -19,30 +19,30 @@ func (m *message) targets() []core.ID {
 	if len(users) == 0 && !everyone {
 		return nil
 	}
-	var out []core.ID
+	var out []engine.ID
 	for _, u := range users {
 		if !u.IsZero() && u != m.author {
 			out = append(out, u)
 		}
 	}
 	if everyone {
-		out = append(out, core.ID{})
+		out = append(out, engine.ID{})
 	}
-	slices.SortFunc(out, core.ID.Compare)
+	slices.SortFunc(out, engine.ID.Compare)
 	return slices.Compact(out)
 }
 
 // setTargets changes the index of mentions from one sorted list of users to another.
-func (t *Tx) setTargets(m *message, before, after []core.ID) {
+func (t *Tx) setTargets(m *message, before, after []engine.ID) {
 	for _, u := range before {
-		if !core.HasID(after, u) {
+		if !engine.HasID(after, u) {
 			t.note(t.del(idKey(kindMention, u, m.room, m.id)))
 			t.note(t.del(threadKey(threadMention, u, m.room, m.author, m.id)))
 			t.note(t.del(orderedKey(u, m.id, entryMention)))
 		}
 	}
 	for _, u := range after {
-		if !core.HasID(before, u) {
+		if !engine.HasID(before, u) {
 			t.note(t.set(idKey(kindMention, u, m.room, m.id), slices.Clone(m.author[:])))
 			t.note(t.set(threadKey(threadMention, u, m.room, m.author, m.id), []byte{}))
 			t.indexMention(u, m.room, m.id, m.author)
@@ -61,19 +61,19 @@ func (r *viewRepair) indexMention(k key, v []byte) error {
 }
 
 // mentionRange selects the mentions of a user, or of the whole room, between two IDs and without them.
-type mentionRange struct{ target, room, after, before core.ID }
+type mentionRange struct{ target, room, after, before engine.ID }
 
 // maxSkippedMentions is how many mentions by blocked users a scan steps over before it reads by author.
 const maxSkippedMentions = 200
 
 // Mentions implements engine.Threads.
-func (s *Store) Mentions(target, room, before core.ID, yield func(message, author core.ID) bool) error {
+func (s *Store) Mentions(target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
 	return s.eachMention(mentionRange{target: target, room: room, before: before}, nil, yield)
 }
 
 // MentionsExcept is Mentions without those by some authors, who are in order. Its cost does not grow
 // with the number of their mentions.
-func (s *Store) MentionsExcept(authors []core.ID, target, room, before core.ID, yield func(message, author core.ID) bool) error {
+func (s *Store) MentionsExcept(authors []engine.ID, target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
 	if target.IsZero() {
 		if mentioned, err := s.mentionsEveryone(room); err != nil || !mentioned {
 			return err
@@ -83,16 +83,16 @@ func (s *Store) MentionsExcept(authors []core.ID, target, room, before core.ID, 
 }
 
 // aboutEveryone names the cache entry of mentionsEveryone. Its tag is AboutContent.
-const aboutEveryone core.SubjectKind = 'e'
+const aboutEveryone engine.SubjectKind = 'e'
 
 // mentionsEveryone reports whether any message mentions the whole room. Each member's activity asks.
-func (s *Store) mentionsEveryone(room core.ID) (bool, error) {
+func (s *Store) mentionsEveryone(room engine.ID) (bool, error) {
 	if s.activityIndexed.Load() && !s.threadRooms.has(room, hasEveryone) {
 		return false, nil
 	}
-	tag := core.About(core.AboutContent, room, core.ID{})
-	return cached(s.cache, core.About(aboutEveryone, room, core.ID{}), tag, tag, 0, func() (bool, error) {
-		it, err := s.iter(appendIDs(nil, kindMention, core.ID{}, room))
+	tag := engine.About(engine.AboutContent, room, engine.ID{})
+	return cached(s.cache, engine.About(aboutEveryone, room, engine.ID{}), tag, tag, 0, func() (bool, error) {
+		it, err := s.iter(appendIDs(nil, kindMention, engine.ID{}, room))
 		if err != nil {
 			return false, err
 		}
@@ -101,7 +101,7 @@ func (s *Store) mentionsEveryone(room core.ID) (bool, error) {
 }
 
 // eachMention yields the mentions by users who are not blocked, newest first, until yield returns false.
-func (s *Store) eachMention(r mentionRange, blocked blockSet, yield func(message, author core.ID) bool) error {
+func (s *Store) eachMention(r mentionRange, blocked blockSet, yield func(message, author engine.ID) bool) error {
 	it, err := s.iter(appendIDs(nil, kindMention, r.target, r.room))
 	if err != nil {
 		return err
@@ -129,22 +129,22 @@ func (s *Store) eachMention(r mentionRange, blocked blockSet, yield func(message
 
 // eachMentionByAuthor is eachMention as a merge of each author's mentions. It costs two seeks for each
 // author, and one for each result.
-func (s *Store) eachMentionByAuthor(r mentionRange, blocked blockSet, yield func(message, author core.ID) bool) error {
+func (s *Store) eachMentionByAuthor(r mentionRange, blocked blockSet, yield func(message, author engine.ID) bool) error {
 	it, err := s.iter(threadPrefix(threadMention, r.target, r.room))
 	if err != nil {
 		return err
 	}
-	key := func(author, message core.ID) []byte {
+	key := func(author, message engine.ID) []byte {
 		return threadKey(threadMention, r.target, r.room, author, message)
 	}
-	authorAt := func() core.ID { k := it.Key(); return core.ID(k[len(k)-1-2*idSize:]) }
+	authorAt := func() engine.ID { k := it.Key(); return engine.ID(k[len(k)-1-2*idSize:]) }
 	var heads []idPair // each author's next message, and the author; oldest first
-	advance := func(author, before core.ID) {
+	advance := func(author, before engine.ID) {
 		if !it.SeekLT(key(author, before)) || authorAt() != author || lastID(it.Key()).Compare(r.after) <= 0 {
 			return
 		}
 		id := lastID(it.Key())
-		i, _ := slices.BinarySearchFunc(heads, id, func(h idPair, id core.ID) int { return h.a.Compare(id) })
+		i, _ := slices.BinarySearchFunc(heads, id, func(h idPair, id engine.ID) int { return h.a.Compare(id) })
 		heads = slices.Insert(heads, i, idPair{id, author})
 	}
 	for ok := it.First(); ok; {
@@ -164,7 +164,7 @@ func (s *Store) eachMentionByAuthor(r mentionRange, blocked blockSet, yield func
 	return done(it, nil)
 }
 
-func nextID(id core.ID) core.ID {
+func nextID(id engine.ID) engine.ID {
 	for i := idSize - 1; i >= 0; i-- {
 		if id[i]++; id[i] != 0 {
 			break

@@ -5,19 +5,19 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // message is what is stored about a message under its sub-keys. Each part comes from an event
 // of its own, and these arrive in any order. So there may be an edit without a post.
 type message struct {
-	room, id    core.ID
-	posted      *core.Posted // nil: has not arrived yet
-	author      core.ID
-	edited      *core.Edited // the winning edit
-	editVersion core.ID
-	deleted     core.ID // the first deletion; zero: none
+	room, id    engine.ID
+	posted      *engine.Posted // nil: has not arrived yet
+	author      engine.ID
+	edited      *engine.Edited // the winning edit
+	editVersion engine.ID
+	deleted     engine.ID // the first deletion; zero: none
 	reactions   []reactionCount
 	hidden      bool
 }
@@ -30,7 +30,7 @@ func (m *message) put(sub byte, value []byte) (err error) {
 	case subEdit:
 		return m.putEdit(value)
 	case subDeleted:
-		if m.deleted = (core.ID{}); value != nil {
+		if m.deleted = (engine.ID{}); value != nil {
 			m.deleted, err = parseID(value)
 		}
 	case subReactions:
@@ -52,20 +52,20 @@ func (m *message) putPost(value []byte) (err error) {
 	if _, m.author, data, err = parsePost(value); err != nil {
 		return err
 	}
-	m.posted = new(core.Posted)
+	m.posted = new(engine.Posted)
 	return decodeRecord(data, m.posted)
 }
 
 func (m *message) putEdit(value []byte) (err error) {
 	if value == nil {
-		m.edited, m.editVersion = nil, core.ID{}
+		m.edited, m.editVersion = nil, engine.ID{}
 		return nil
 	}
 	var data []byte
 	if m.editVersion, data, err = versioned(value); err != nil {
 		return err
 	}
-	m.edited = new(core.Edited)
+	m.edited = new(engine.Edited)
 	return decodeRecord(data, m.edited)
 }
 
@@ -73,10 +73,10 @@ func (m *message) putEdit(value []byte) (err error) {
 func (m *message) visible() bool { return m.posted != nil && !m.hidden }
 
 // show returns the message as everybody sees it, without what complete adds.
-func (m *message) show() core.Message {
-	out := core.Message{
+func (m *message) show() engine.Message {
+	out := engine.Message{
 		ID: m.id, Room: m.room, User: m.author, At: m.id.Time(),
-		Nonce: m.posted.Nonce, ReplyTo: m.posted.ReplyTo, ThreadOnly: m.posted.ThreadOnly, System: m.author == core.SystemUser(),
+		Nonce: m.posted.Nonce, ReplyTo: m.posted.ReplyTo, ThreadOnly: m.posted.ThreadOnly, System: m.author == engine.SystemUser(),
 	}
 	if !m.deleted.IsZero() {
 		out.Deleted = true
@@ -88,43 +88,43 @@ func (m *message) show() core.Message {
 		out.Body, out.Mentions, out.Everyone = m.edited.Body, m.edited.Mentions, m.edited.Everyone
 		out.EditedAt, out.Stream = m.editVersion.Time(), m.edited.End
 	} else if m.posted.Stream {
-		out.Stream = core.StreamOpen
+		out.Stream = engine.StreamOpen
 	} else {
 		out.Event = eventline.Of(m.posted.Body, m.posted.Data)
 	}
-	core.SetMentions(&out, out.Mentions)
+	engine.SetMentions(&out, out.Mentions)
 	for _, r := range m.reactions {
-		out.Reactions = append(out.Reactions, core.ReactionCount{Emoji: r.emoji, Count: r.count})
+		out.Reactions = append(out.Reactions, engine.ReactionCount{Emoji: r.emoji, Count: r.count})
 	}
 	return out
 }
 
 // own returns the message as one reader sees it.
-func (m *message) showTo(g getter, reader core.ID) (core.Message, error) {
+func (m *message) showTo(g getter, reader engine.ID) (engine.Message, error) {
 	out := m.show()
 	return out, setMine(g, &out, reader)
 }
 
 // Message implements engine.Reader.
-func (s *Store) Message(room, id, reader core.ID) (core.Message, error) {
-	m, err := s.cache.message(room, id, func() (core.Message, error) { return s.readMessage(room, id) })
+func (s *Store) Message(room, id, reader engine.ID) (engine.Message, error) {
+	m, err := s.cache.message(room, id, func() (engine.Message, error) { return s.readMessage(room, id) })
 	if err == nil {
 		err = setMine(s, &m, reader)
 	}
 	return m, err
 }
 
-func (s *Store) readMessage(room, id core.ID) (core.Message, error) {
+func (s *Store) readMessage(room, id engine.ID) (engine.Message, error) {
 	it, err := s.messages(room)
 	if err != nil {
-		return core.Message{}, err
+		return engine.Message{}, err
 	}
 	m, err := seekMessage(it, room, id)
 	if err == nil && !m.visible() {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
-		return core.Message{}, done(it, err)
+		return engine.Message{}, done(it, err)
 	}
 	out := m.show()
 	err = s.complete(instant{it}, &out)
@@ -132,11 +132,11 @@ func (s *Store) readMessage(room, id core.ID) (core.Message, error) {
 }
 
 // complete adds to messages of one room, oldest first, what is stored apart from them.
-func (s *Store) complete(at instant, list ...*core.Message) error {
+func (s *Store) complete(at instant, list ...*engine.Message) error {
 	return errors.Join(s.withChangedData(at, list...), s.withThreads(at, list...), s.withSubjects(list...))
 }
 
-func (s *Store) message(room, id core.ID) (*message, error) {
+func (s *Store) message(room, id engine.ID) (*message, error) {
 	it, err := s.messages(room)
 	if err != nil {
 		return nil, err
@@ -146,7 +146,7 @@ func (s *Store) message(room, id core.ID) (*message, error) {
 }
 
 // messages opens an iterator over the messages of a room.
-func (s *Store) messages(room core.ID) (*iterator, error) {
+func (s *Store) messages(room engine.ID) (*iterator, error) {
 	return s.iter(appendIDs(nil, kindMessage, room))
 }
 
@@ -154,7 +154,7 @@ func (s *Store) messages(room core.ID) (*iterator, error) {
 //
 // It seeks each part: Next would step over every version of the previous part that a memtable
 // still holds, and a message that changes often has thousands.
-func seekMessage(it *iterator, room, id core.ID) (*message, error) {
+func seekMessage(it *iterator, room, id engine.ID) (*message, error) {
 	m := &message{room: room, id: id}
 	for sub := byte(subPost); sub <= subLast; sub++ {
 		if !it.SeekPrefixGE(messageKey(room, id, sub)) || messageID(it.Key()) != id {
@@ -169,14 +169,14 @@ func seekMessage(it *iterator, room, id core.ID) (*message, error) {
 }
 
 // messageID returns the ID in a message key.
-func messageID(k []byte) (id core.ID) {
+func messageID(k []byte) (id engine.ID) {
 	copy(id[:], k[roomPrefix:])
 	return id
 }
 
 // readParts reads the parts of the message at the iterator, and leaves the iterator at the
 // first key of another message.
-func readParts(it *iterator, room, id core.ID, step func() bool) (*message, error) {
+func readParts(it *iterator, room, id engine.ID, step func() bool) (*message, error) {
 	m := &message{room: room, id: id}
 	for ok := true; ok && messageID(it.Key()) == id; ok = step() {
 		if _, err := m.read(it); err != nil {
@@ -202,7 +202,7 @@ func (m *message) read(it *iterator) (sub byte, err error) {
 
 // post applies a new message. This is the hot path: without a nonce, a reply, a mention or an
 // edit that arrived earlier, it reads nothing and writes two keys.
-func (t *Tx) post(e *core.Event, p *core.Posted) error {
+func (t *Tx) post(e *engine.Event, p *engine.Posted) error {
 	if err := t.writePost(e); err != nil {
 		return err
 	}
@@ -214,7 +214,7 @@ func (t *Tx) post(e *core.Event, p *core.Posted) error {
 	}
 	if early {
 		if t.latePosts == nil {
-			t.latePosts = map[core.ID]bool{}
+			t.latePosts = map[engine.ID]bool{}
 		}
 		t.latePosts[e.ID()] = true
 	}
@@ -238,7 +238,7 @@ func (t *Tx) post(e *core.Event, p *core.Posted) error {
 }
 
 // writePost writes the log pointer and the message itself.
-func (t *Tx) writePost(e *core.Event) error {
+func (t *Tx) writePost(e *engine.Event) error {
 	op := t.batch.SetDeferred(logKeySize, pointerSize)
 	appendLogKey(op.Key[:0], e.Origin, e.Seq)
 	appendPointer(op.Value[:0], e)
@@ -253,7 +253,7 @@ func (t *Tx) writePost(e *core.Event) error {
 
 // takeEarly reports whether an edit, deletion or reaction arrived before this post, and
 // removes the key that says so.
-func (t *Tx) takeEarly(room, id core.ID) (bool, error) {
+func (t *Tx) takeEarly(room, id engine.ID) (bool, error) {
 	if t.early == 0 {
 		return false, nil
 	}
@@ -271,7 +271,7 @@ func (t *Tx) takeEarly(room, id core.ID) (bool, error) {
 
 // change applies an event to a message whose post may not have arrived yet. Then it updates
 // the indexes that depend on the message's content.
-func (t *Tx) change(room, id core.ID, apply func(m *message) error) error {
+func (t *Tx) change(room, id engine.ID, apply func(m *message) error) error {
 	m, err := t.message(room, id)
 	if err != nil {
 		return err
@@ -289,7 +289,7 @@ func (t *Tx) change(room, id core.ID, apply func(m *message) error) error {
 }
 
 // posted reports whether a message's post has arrived.
-func (t *Tx) posted(room, id core.ID) (bool, error) {
+func (t *Tx) posted(room, id engine.ID) (bool, error) {
 	if t.posts[id] != nil {
 		return true, nil
 	}
@@ -298,13 +298,13 @@ func (t *Tx) posted(room, id core.ID) (bool, error) {
 }
 
 // isNew reports whether this batch has all that there is of a message, so that the disk need not be read.
-func (t *Tx) isNew(room, id core.ID) bool {
+func (t *Tx) isNew(room, id engine.ID) bool {
 	e := t.posts[id]
 	return e != nil && e.Room == room && !t.latePosts[id]
 }
 
 // markEarly records that something arrived before its post.
-func (t *Tx) markEarly(room, id core.ID) error {
+func (t *Tx) markEarly(room, id engine.ID) error {
 	k := idKey(kindEarly, room, id)
 	v, err := t.get(k)
 	if err != nil || v != nil {
@@ -314,7 +314,7 @@ func (t *Tx) markEarly(room, id core.ID) error {
 	return t.set(k, []byte{})
 }
 
-func (t *Tx) edit(e *core.Event, p *core.Edited) error {
+func (t *Tx) edit(e *engine.Event, p *engine.Edited) error {
 	return t.change(e.Room, p.Message, func(m *message) error {
 		if m.edited != nil && !p.Replaces(e.ID(), m.edited, m.editVersion) {
 			return nil
@@ -325,7 +325,7 @@ func (t *Tx) edit(e *core.Event, p *core.Edited) error {
 	})
 }
 
-func (t *Tx) remove(e *core.Event, p *core.Deleted) error {
+func (t *Tx) remove(e *engine.Event, p *engine.Deleted) error {
 	err := t.change(e.Room, p.Message, func(m *message) error {
 		m.deleted = minID(m.deleted, e.ID())
 		return t.set(messageKey(e.Room, p.Message, subDeleted), slices.Clone(m.deleted[:]))
@@ -337,7 +337,7 @@ func (t *Tx) remove(e *core.Event, p *core.Deleted) error {
 }
 
 // setHidden hides a message from the views, or shows it again.
-func (t *Tx) setHidden(ref core.MessageRef, hidden bool) error {
+func (t *Tx) setHidden(ref engine.MessageRef, hidden bool) error {
 	m, err := t.message(ref.Room, ref.Message)
 	if err != nil {
 		return err
@@ -357,7 +357,7 @@ func (t *Tx) setHidden(ref core.MessageRef, hidden bool) error {
 	return t.setThread(m, involved)
 }
 
-func (t *Tx) writeHidden(ref core.MessageRef, hidden bool) error {
+func (t *Tx) writeHidden(ref engine.MessageRef, hidden bool) error {
 	k := messageKey(ref.Room, ref.Message, subHidden)
 	if hidden {
 		return t.set(k, []byte{})
@@ -379,14 +379,14 @@ func (t *Tx) setReply(m *message) {
 }
 
 // message returns what is stored about a message. Parts that the batch has changed replace those on disk.
-func (t *Tx) message(room, id core.ID) (*message, error) {
+func (t *Tx) message(room, id engine.ID) (*message, error) {
 	m, err := t.storedMessage(room, id)
 	if err != nil {
 		return nil, err
 	}
 	e, posted := t.posts[id]
 	if posted && e.Room == room {
-		m.posted = e.Payload.(*core.Posted)
+		m.posted = e.Payload.(*engine.Posted)
 		m.author = e.User
 	}
 	for sub := byte(subEdit); sub <= subLast; sub++ {
@@ -402,7 +402,7 @@ func (t *Tx) message(room, id core.ID) (*message, error) {
 }
 
 // storedMessage returns what the disk has of a message.
-func (t *Tx) storedMessage(room, id core.ID) (*message, error) {
+func (t *Tx) storedMessage(room, id engine.ID) (*message, error) {
 	if t.isNew(room, id) {
 		return &message{room: room, id: id}, nil
 	}
@@ -410,13 +410,13 @@ func (t *Tx) storedMessage(room, id core.ID) (*message, error) {
 }
 
 // Message implements engine.Reader. The message has no Thread.
-func (t *Tx) Message(room, id, reader core.ID) (core.Message, error) {
+func (t *Tx) Message(room, id, reader engine.ID) (engine.Message, error) {
 	m, err := t.message(room, id)
 	if err != nil {
-		return core.Message{}, err
+		return engine.Message{}, err
 	}
 	if !m.visible() {
-		return core.Message{}, core.ErrNotFound
+		return engine.Message{}, engine.ErrNotFound
 	}
 	out, err := m.showTo(t, reader)
 	if err == nil {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Two nodes may give away the same name before they exchange events (I3). So each name has a list
@@ -24,7 +24,7 @@ const (
 )
 
 // suffix returns the suffix that marks a later claim.
-func suffix(id core.ID) string {
+func suffix(id engine.ID) string {
 	sum := sha256.Sum256(id[:])
 	b := []byte{suffixMark}
 	for i := range suffixChars {
@@ -36,11 +36,11 @@ func suffix(id core.ID) string {
 // claim is an entity's claim to a name. An empty name claims nothing.
 type claim struct {
 	name    string
-	version core.ID
+	version engine.ID
 }
 
 // shownName returns the name under which an entity is shown.
-func shownName(g getter, space byte, name string, id core.ID) (string, error) {
+func shownName(g getter, space byte, name string, id engine.ID) (string, error) {
 	if name == "" {
 		return "", nil
 	}
@@ -60,7 +60,7 @@ func shownName(g getter, space byte, name string, id core.ID) (string, error) {
 	return name + suffix(id), nil
 }
 
-func ownedBy(id core.ID) func(idPair) bool { return func(p idPair) bool { return p.b == id } }
+func ownedBy(id engine.ID) func(idPair) bool { return func(p idPair) bool { return p.b == id } }
 
 // contenders returns the claims that compete for the plain name: all but those of private rooms.
 func contenders(g getter, space byte, list []idPair) (out []idPair, err error) {
@@ -80,7 +80,7 @@ func contenders(g getter, space byte, list []idPair) (out []idPair, err error) {
 }
 
 // readRoomsNamed lists the rooms that claim a name, private ones too, in order of their claims.
-func readRoomsNamed(g getter, name string) (ids []core.ID, err error) {
+func readRoomsNamed(g getter, name string) (ids []engine.ID, err error) {
 	list, err := readClaims(g, nameKey(spaceRoom, name))
 	for _, c := range list {
 		ids = append(ids, c.b)
@@ -89,15 +89,15 @@ func readRoomsNamed(g getter, name string) (ids []core.ID, err error) {
 }
 
 // RoomsNamed implements engine.RoomFinder.
-func (s *Store) RoomsNamed(name string) ([]core.ID, error) {
-	a := core.AboutRoomName(name)
-	ids, err := cached(s.cache, core.AboutRoomName(string(suffixMark)+name), a, a, 32,
-		func() ([]core.ID, error) { return readRoomsNamed(s, name) })
+func (s *Store) RoomsNamed(name string) ([]engine.ID, error) {
+	a := engine.AboutRoomName(name)
+	ids, err := cached(s.cache, engine.AboutRoomName(string(suffixMark)+name), a, a, 32,
+		func() ([]engine.ID, error) { return readRoomsNamed(s, name) })
 	return slices.Clone(ids), err
 }
 
 // RoomsNamed implements engine.RoomFinder.
-func (t *Tx) RoomsNamed(name string) ([]core.ID, error) { return readRoomsNamed(t, name) }
+func (t *Tx) RoomsNamed(name string) ([]engine.ID, error) { return readRoomsNamed(t, name) }
 
 func cutSuffix(name string) (plain, sfx string) {
 	if i := len(name) - suffixChars - 1; i > 0 && name[i] == suffixMark && strings.IndexByte(name, suffixMark) == i {
@@ -135,29 +135,29 @@ func (s *Store) PossibleUsernames(names []string) (possible []string, err error)
 }
 
 // named finds the entity that is shown under a name.
-func named(g getter, space byte, name string) (core.ID, error) {
+func named(g getter, space byte, name string) (engine.ID, error) {
 	plain, sfx := cutSuffix(name)
 	list, err := readClaims(g, nameKey(space, plain))
 	if err != nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	for i, c := range list {
 		if (sfx == "" && i == 0) || (sfx != "" && i > 0 && suffix(c.b) == sfx) {
 			return c.b, nil
 		}
 	}
-	return core.ID{}, core.ErrNotFound
+	return engine.ID{}, engine.ErrNotFound
 }
 
 // named finds the entity through the cache, which also holds names that nobody has.
-func (s *Store) named(space byte, name string) (core.ID, error) {
+func (s *Store) named(space byte, name string) (engine.ID, error) {
 	a := nameTag(space, name)
-	return cached(s.cache, a, a, a, 0, func() (core.ID, error) { return named(s, space, name) })
+	return cached(s.cache, a, a, a, 0, func() (engine.ID, error) { return named(s, space, name) })
 }
 
 // reclaim changes an entity's claim, and records which others are shown under another name
 // because of that.
-func (t *Tx) reclaim(space byte, id core.ID, before, after claim) error {
+func (t *Tx) reclaim(space byte, id engine.ID, before, after claim) error {
 	if before == after {
 		return nil
 	}
@@ -171,7 +171,7 @@ func (t *Tx) reclaim(space byte, id core.ID, before, after claim) error {
 }
 
 // rewrite replaces one claim in the list of a name. A zero claim stands for none.
-func (t *Tx) rewrite(space byte, id core.ID, name string, before, after claim) error {
+func (t *Tx) rewrite(space byte, id engine.ID, name string, before, after claim) error {
 	if name == "" {
 		return nil
 	}
@@ -218,14 +218,14 @@ func (t *Tx) invalidateNamesakes(space byte, list []idPair) {
 		return
 	}
 	for _, c := range list {
-		t.invalidate(core.About(core.AboutRoom, c.b, core.ID{}))
+		t.invalidate(engine.About(engine.AboutRoom, c.b, engine.ID{}))
 	}
 	t.invalidate(publicTag) // it may be one of them
 }
 
 // reveal records which other room is shown under another name because a room has become private or
 // public.
-func (t *Tx) reveal(id core.ID, name string) error {
+func (t *Tx) reveal(id engine.ID, name string) error {
 	list, err := readClaims(t, nameKey(spaceRoom, name))
 	if err != nil || len(list) < 2 {
 		return err
@@ -242,30 +242,30 @@ func (t *Tx) reveal(id core.ID, name string) error {
 	return nil
 }
 
-func firstOwner(list []idPair) core.ID {
+func firstOwner(list []idPair) engine.ID {
 	if len(list) == 0 {
-		return core.ID{}
+		return engine.ID{}
 	}
 	return list[0].b
 }
 
 // renamed records that another entity is shown under another name, if it still has a claim
 // here.
-func (t *Tx) renamed(space byte, subject, id core.ID, list []idPair) {
+func (t *Tx) renamed(space byte, subject, id engine.ID, list []idPair) {
 	if id.IsZero() || id == subject || !slices.ContainsFunc(list, func(p idPair) bool { return p.b == id }) {
 		return
 	}
 	t.effects.Renamed = append(t.effects.Renamed, id)
 	if space == spaceUser {
-		t.invalidate(core.About(core.AboutUser, id, core.ID{}))
+		t.invalidate(engine.About(engine.AboutUser, id, engine.ID{}))
 	} else {
-		t.invalidate(core.About(core.AboutRoom, id, core.ID{}))
+		t.invalidate(engine.About(engine.AboutRoom, id, engine.ID{}))
 		t.invalidate(publicTag) // it may be one of them
 	}
 }
 
 // Conflicts implements engine.Pages. It reads the claims of all names.
-func (s *Store) Conflicts(limit int) (out []core.Conflict, err error) {
+func (s *Store) Conflicts(limit int) (out []engine.Conflict, err error) {
 	limit = max(limit, 1)
 	prefix := []byte{kindName}
 	start, _ := bounds(prefix)
@@ -284,8 +284,8 @@ func (s *Store) Conflicts(limit int) (out []core.Conflict, err error) {
 
 // conflict describes a name with more than one claim. Owners are in the order of their claims: the
 // first has the plain name.
-func conflict(k key, list []idPair) core.Conflict {
-	c := core.Conflict{Space: "user", Name: k.text, First: list[0].b}
+func conflict(k key, list []idPair) engine.Conflict {
+	c := engine.Conflict{Space: "user", Name: k.text, First: list[0].b}
 	if k.space == spaceRoom {
 		c.Space = "room"
 	}

@@ -4,18 +4,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // nonceWindow is the time in which a second message with the same nonce in the same room
 // counts as a repeat (I7).
-const nonceWindow = core.Time(24 * time.Hour / time.Millisecond)
+const nonceWindow = engine.Time(24 * time.Hour / time.Millisecond)
 
 // shown returns the claims of one nonce, in order of ID, whose messages are visible. A claim
 // is hidden if an earlier visible one of the same room is less than a day older.
 func shown(claims []idPair) []idPair {
 	var out []idPair
-	last := make(map[core.ID]core.Time, 1) // the newest visible message of each room
+	last := make(map[engine.ID]engine.Time, 1) // the newest visible message of each room
 	for _, c := range claims {
 		if at, ok := last[c.b]; !ok || c.a.Time()-at >= nonceWindow {
 			out = append(out, c)
@@ -27,7 +27,7 @@ func shown(claims []idPair) []idPair {
 
 // claimNonce adds a post to the claims of its nonce, and hides or shows the messages for which
 // that makes a difference. It reports whether the post itself is hidden.
-func (t *Tx) claimNonce(e *core.Event, nonce string) (hidden bool, err error) {
+func (t *Tx) claimNonce(e *engine.Event, nonce string) (hidden bool, err error) {
 	if nonce == "" {
 		return false, nil
 	}
@@ -53,7 +53,7 @@ func (t *Tx) claimNonce(e *core.Event, nonce string) (hidden bool, err error) {
 	hidden = !slices.Contains(after, mine)
 	if hidden {
 		// The post's other indexes are not written yet, so there is nothing to remove.
-		ref := core.MessageRef{Room: e.Room, Message: e.ID()}
+		ref := engine.MessageRef{Room: e.Room, Message: e.ID()}
 		t.effects.Hidden = append(t.effects.Hidden, ref)
 		err = t.writeHidden(ref, true)
 	}
@@ -69,7 +69,7 @@ func (t *Tx) rehide(mine idPair, before, after []idPair) error {
 		if slices.Contains(after, c) {
 			continue
 		}
-		ref := core.MessageRef{Room: c.b, Message: c.a}
+		ref := engine.MessageRef{Room: c.b, Message: c.a}
 		t.effects.Hidden = append(t.effects.Hidden, ref)
 		if err := t.setHidden(ref, true); err != nil {
 			return err
@@ -79,7 +79,7 @@ func (t *Tx) rehide(mine idPair, before, after []idPair) error {
 		if c == mine || slices.Contains(before, c) {
 			continue
 		}
-		ref := core.MessageRef{Room: c.b, Message: c.a}
+		ref := engine.MessageRef{Room: c.b, Message: c.a}
 		t.effects.Shown = append(t.effects.Shown, ref)
 		if err := t.setHidden(ref, false); err != nil {
 			return err
@@ -96,14 +96,14 @@ func readClaims(g getter, key []byte) ([]idPair, error) {
 	return parsePairs(v)
 }
 
-func readNonce(g getter, user core.ID, nonce string) (visible, hidden []core.MessageRef, err error) {
+func readNonce(g getter, user engine.ID, nonce string) (visible, hidden []engine.MessageRef, err error) {
 	claims, err := readClaims(g, textKey(kindNonce, nonce, user))
 	if err != nil {
 		return nil, nil, err
 	}
 	seen := shown(claims)
 	for _, c := range claims {
-		ref := core.MessageRef{Room: c.b, Message: c.a}
+		ref := engine.MessageRef{Room: c.b, Message: c.a}
 		if slices.Contains(seen, c) {
 			visible = append(visible, ref)
 		} else {
@@ -114,20 +114,20 @@ func readNonce(g getter, user core.ID, nonce string) (visible, hidden []core.Mes
 }
 
 // Nonce implements engine.Reader.
-func (s *Store) Nonce(user core.ID, nonce string) (visible, hidden []core.MessageRef, err error) {
+func (s *Store) Nonce(user engine.ID, nonce string) (visible, hidden []engine.MessageRef, err error) {
 	return readNonce(s, user, nonce)
 }
 
 // Posted implements engine.PostReader.
-func (t *Tx) Posted(room, id core.ID) (*core.Posted, error) {
+func (t *Tx) Posted(room, id engine.ID) (*engine.Posted, error) {
 	m, err := t.message(room, id)
 	if err == nil && m.posted == nil {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	return m.posted, err
 }
 
 // Nonce implements engine.Reader.
-func (t *Tx) Nonce(user core.ID, nonce string) (visible, hidden []core.MessageRef, err error) {
+func (t *Tx) Nonce(user engine.ID, nonce string) (visible, hidden []engine.MessageRef, err error) {
 	return readNonce(t, user, nonce)
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Earlier versions counted a nonce for all rooms of its user together. So nodes that had accepted
@@ -95,7 +95,7 @@ func (t *Tx) compareClaims(value []byte) (changed int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	rooms := map[core.ID]bool{}
+	rooms := map[engine.ID]bool{}
 	for _, c := range claims {
 		rooms[c.b] = true
 	}
@@ -118,7 +118,7 @@ func (t *Tx) compareClaims(value []byte) (changed int, err error) {
 			return changed, err // damage, which a check reports
 		}
 		changed++
-		if err := t.setHidden(core.MessageRef{Room: c.b, Message: c.a}, !visible[c]); err != nil {
+		if err := t.setHidden(engine.MessageRef{Room: c.b, Message: c.a}, !visible[c]); err != nil {
 			return changed, fmt.Errorf("message %s: %w", c.a, err)
 		}
 	}

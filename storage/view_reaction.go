@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // reaction is the register of one user's reaction with one emoji.
 type reaction struct {
-	version core.ID
+	version engine.ID
 	on      bool
 }
 
@@ -30,7 +30,7 @@ func parseReaction(b []byte) (r reaction, err error) {
 	if len(b) != reactionSize || b[idSize] > 1 {
 		return reaction{}, errRecord
 	}
-	return reaction{core.ID(b[:idSize]), b[idSize] == 1}, nil
+	return reaction{engine.ID(b[:idSize]), b[idSize] == 1}, nil
 }
 
 func readReaction(g getter, key []byte) (reaction, error) {
@@ -41,13 +41,13 @@ func readReaction(g getter, key []byte) (reaction, error) {
 	return parseReaction(v)
 }
 
-func reactionKey(room, message, user core.ID, emoji string) []byte {
+func reactionKey(room, message, user engine.ID, emoji string) []byte {
 	return textKey(kindReaction, emoji, room, message, user)
 }
 
 // setMine marks the reader's own reactions to a message. Outside a batch it also removes those of users
 // whom the reader blocks: a write must see all reactions.
-func setMine(g getter, m *core.Message, reader core.ID) error {
+func setMine(g getter, m *engine.Message, reader engine.ID) error {
 	if reader.IsZero() || len(m.Reactions) == 0 {
 		return nil
 	}
@@ -66,7 +66,7 @@ func setMine(g getter, m *core.Message, reader core.ID) error {
 
 // dropBlockedReactions seeks alternately to the next user who has reacted and the next who is blocked, so
 // it costs as much as the shorter of the two lists.
-func (s *Store) dropBlockedReactions(m *core.Message, reader core.ID) error {
+func (s *Store) dropBlockedReactions(m *engine.Message, reader engine.ID) error {
 	blocked, err := s.blocks(reader)
 	if err != nil || len(blocked) == 0 {
 		return err
@@ -80,7 +80,7 @@ func (s *Store) dropBlockedReactions(m *core.Message, reader core.ID) error {
 		if err != nil {
 			return done(it, err)
 		}
-		at, found := slices.BinarySearchFunc(blocked, k.ids[2], core.ID.Compare)
+		at, found := slices.BinarySearchFunc(blocked, k.ids[2], engine.ID.Compare)
 		if blocked = blocked[at:]; !found {
 			continue
 		}
@@ -95,13 +95,13 @@ func (s *Store) dropBlockedReactions(m *core.Message, reader core.ID) error {
 		}
 		blocked = blocked[1:]
 	}
-	if m.Reactions = slices.DeleteFunc(m.Reactions, func(r core.ReactionCount) bool { return r.Count <= 0 }); len(m.Reactions) == 0 {
+	if m.Reactions = slices.DeleteFunc(m.Reactions, func(r engine.ReactionCount) bool { return r.Count <= 0 }); len(m.Reactions) == 0 {
 		m.Reactions = nil
 	}
 	return done(it, nil)
 }
 
-func (t *Tx) react(e *core.Event, p *core.Reacted) error {
+func (t *Tx) react(e *engine.Event, p *engine.Reacted) error {
 	k := reactionKey(e.Room, p.Message, e.User, p.Emoji)
 	v, err := t.getUnless(t.isNew(e.Room, p.Message), k)
 	if err != nil {
@@ -134,7 +134,7 @@ func (t *Tx) react(e *core.Event, p *core.Reacted) error {
 
 // countReaction changes the count of an emoji. The counts are stored beside the message, so that a
 // page of history needs no other read.
-func (t *Tx) countReaction(room, id core.ID, emoji string, by int) error {
+func (t *Tx) countReaction(room, id engine.ID, emoji string, by int) error {
 	k := messageKey(room, id, subReactions)
 	v, err := t.getUnless(t.isNew(room, id), k)
 	if err != nil {
@@ -164,12 +164,12 @@ const (
 )
 
 // reactors is a sorted list of users without duplicates.
-type reactors []core.ID
+type reactors []engine.ID
 
 // add adds users. It returns false if there are too many.
-func (r *reactors) add(users []core.ID) bool {
+func (r *reactors) add(users []engine.ID) bool {
 	for _, u := range users {
-		i, found := slices.BinarySearchFunc(*r, u, core.ID.Compare)
+		i, found := slices.BinarySearchFunc(*r, u, engine.ID.Compare)
 		if found {
 			continue
 		}
@@ -185,14 +185,14 @@ func (r *reactors) add(users []core.ID) bool {
 // first use.
 type reactorScan struct {
 	s    *Store
-	room core.ID
+	room engine.ID
 	it   *iterator
 	left int // the number of registers that it may still read
 }
 
 // of returns the users with a reaction to a message, in order. If there are too many to list
 // or to read, ok is false, and users are the first of them.
-func (r *reactorScan) of(id core.ID) (users reactors, ok bool, err error) {
+func (r *reactorScan) of(id engine.ID) (users reactors, ok bool, err error) {
 	if r.left == 0 {
 		return nil, false, nil
 	}
@@ -239,7 +239,7 @@ func (r *reactorScan) close(err error) error {
 }
 
 // Reactors implements engine.Pages.
-func (s *Store) Reactors(room core.ID, messages []core.Message) (users []core.ID, ok bool, err error) {
+func (s *Store) Reactors(room engine.ID, messages []engine.Message) (users []engine.ID, ok bool, err error) {
 	var all reactors
 	scan := reactorScan{s: s, room: room, left: reactorSteps}
 	ok = true

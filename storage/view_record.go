@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-// A record (internal/core/records.go) is a register: the version, then the value. Its key is
+// A record (engine/records.go) is a register: the version, then the value. Its key is
 //
 //	k | owner | type 0 | key              of the server, a user or a room
 //	k | room  | type 1 | message | key    of a message
@@ -31,7 +31,7 @@ const (
 	sealedValue = 0 // precedes an encrypted value. No JSON begins with it
 )
 
-func recordKey(owner core.ID, p *core.RecordSet, removed bool) []byte {
+func recordKey(owner engine.ID, p *engine.RecordSet, removed bool) []byte {
 	text := p.Type + beforeKey + p.Key
 	if !p.Message.IsZero() {
 		text = p.Type + beforeMessage + string(p.Message[:]) + p.Key
@@ -43,7 +43,7 @@ func recordKey(owner core.ID, p *core.RecordSet, removed bool) []byte {
 }
 
 // parseRecordKey returns a record without its value.
-func parseRecordKey(raw []byte) (p core.RecordSet, removed bool, err error) {
+func parseRecordKey(raw []byte) (p engine.RecordSet, removed bool, err error) {
 	k, err := parseKey(raw)
 	if err != nil {
 		return p, false, err
@@ -58,18 +58,18 @@ func parseRecordKey(raw []byte) (p core.RecordSet, removed bool, err error) {
 		if len(p.Key) < idSize {
 			return p, false, errKey
 		}
-		p.Message, p.Key = core.ID([]byte(p.Key[:idSize])), p.Key[idSize:]
+		p.Message, p.Key = engine.ID([]byte(p.Key[:idSize])), p.Key[idSize:]
 	}
 	return p, removed, nil
 }
 
 // withValue sets the value of a record from its register. It returns ErrNotFound if there is none.
-func withValue(p core.RecordSet, v []byte) (core.RecordSet, error) {
+func withValue(p engine.RecordSet, v []byte) (engine.RecordSet, error) {
 	switch {
 	case v == nil || len(v) == idSize:
-		return core.RecordSet{}, core.ErrNotFound
+		return engine.RecordSet{}, engine.ErrNotFound
 	case len(v) < idSize:
-		return core.RecordSet{}, errRecord
+		return engine.RecordSet{}, errRecord
 	case v[idSize] == sealedValue:
 		p.Sealed = slices.Clone(v[idSize+1:])
 	default:
@@ -79,13 +79,13 @@ func withValue(p core.RecordSet, v []byte) (core.RecordSet, error) {
 }
 
 // recordVersion returns the event that last set or removed a record; zero if there is none.
-func recordVersion(get func([]byte) ([]byte, error), owner core.ID, p *core.RecordSet) (core.ID, error) {
+func recordVersion(get func([]byte) ([]byte, error), owner engine.ID, p *engine.RecordSet) (engine.ID, error) {
 	v, err := get(recordKey(owner, p, false))
 	if err == nil && v == nil {
 		v, err = get(recordKey(owner, p, true))
 	}
 	if err != nil || v == nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	version, _, err := versioned(v)
 	return version, err
@@ -93,7 +93,7 @@ func recordVersion(get func([]byte) ([]byte, error), owner core.ID, p *core.Reco
 
 // ownerDeleted returns the first event that deleted the owner of a record; zero if there is none, or
 // if the record outlives its owner.
-func ownerDeleted(get func([]byte) ([]byte, error), e *core.Event, p *core.RecordSet) (deleted core.ID, err error) {
+func ownerDeleted(get func([]byte) ([]byte, error), e *engine.Event, p *engine.RecordSet) (deleted engine.ID, err error) {
 	read := func(k []byte, record any) error {
 		v, err := get(k)
 		if err != nil || v == nil {
@@ -121,7 +121,7 @@ func ownerDeleted(get func([]byte) ([]byte, error), e *core.Event, p *core.Recor
 	return minID(room.Deleted, deleted), err
 }
 
-func (t *Tx) setRecord(e *core.Event, p *core.RecordSet) error {
+func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	if strings.ContainsAny(p.Type, beforeKey+beforeMessage+removedType) || strings.HasPrefix(p.Value, "\x00") {
 		return nil // no node writes this; it stays in the log only
 	}
@@ -142,12 +142,12 @@ func (t *Tx) setRecord(e *core.Event, p *core.RecordSet) error {
 	removed := len(value) == idSize
 	k := recordKey(owner, p, removed)
 	if t.records == nil {
-		t.records = map[core.ID][]string{}
+		t.records = map[engine.ID][]string{}
 	}
 	t.records[owner] = append(t.records[owner], string(k))
 	t.invalidateRecords(owner, p.Type)
 	t.standingChanged(e, p)
-	if p.Type == core.AccountSubjects.Name {
+	if p.Type == engine.AccountSubjects.Name {
 		t.note(t.subjectChanges(owner, subjectIn(p)))
 	}
 	t.note(t.del(recordKey(owner, p, !removed)))
@@ -155,9 +155,9 @@ func (t *Tx) setRecord(e *core.Event, p *core.RecordSet) error {
 }
 
 // recordWins reports whether an event replaces the stored value of its record.
-func (t *Tx) recordWins(owner core.ID, p *core.RecordSet, version core.ID) (bool, error) {
-	if strings.HasSuffix(p.Type, core.RecordMaximum) {
-		old, err := readRecord(t, owner, core.RecordSet{Type: p.Type, Key: p.Key, Message: p.Message})
+func (t *Tx) recordWins(owner engine.ID, p *engine.RecordSet, version engine.ID) (bool, error) {
+	if strings.HasSuffix(p.Type, engine.RecordMaximum) {
+		old, err := readRecord(t, owner, engine.RecordSet{Type: p.Type, Key: p.Key, Message: p.Message})
 		if ignoreNotFound(err) != nil || p.Value != old.Value {
 			return p.Value > old.Value, ignoreNotFound(err)
 		}
@@ -167,7 +167,7 @@ func (t *Tx) recordWins(owner core.ID, p *core.RecordSet, version core.ID) (bool
 }
 
 func ignoreNotFound(err error) error {
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return nil
 	}
 	return err
@@ -175,21 +175,21 @@ func ignoreNotFound(err error) error {
 
 // deleteRecords deletes the records of a user, or of a room and its messages. With a message it
 // deletes only the records of that one.
-func (t *Tx) deleteRecords(owner, message core.ID) error {
+func (t *Tx) deleteRecords(owner, message engine.ID) error {
 	return t.deleteRecordsWithin(owner, message, message)
 }
 
 // deleteRecordsWithin is deleteRecords for the messages from first to last. It seeks from type to type
 // past all others.
-func (t *Tx) deleteRecordsWithin(owner, first, last core.ID) error {
-	within := func(message core.ID) bool {
+func (t *Tx) deleteRecordsWithin(owner, first, last engine.ID) error {
+	within := func(message engine.ID) bool {
 		return first.IsZero() || message.Compare(first) >= 0 && message.Compare(last) <= 0
 	}
-	visit := func(k []byte) (core.RecordSet, bool, error) {
+	visit := func(k []byte) (engine.RecordSet, bool, error) {
 		p, removed, err := parseRecordKey(k)
 		if err == nil && !p.OutlivesOwner() && within(p.Message) {
 			t.invalidateRecords(owner, p.Type)
-			if p.Type == core.RecordMessageData {
+			if p.Type == engine.RecordMessageData {
 				t.invalidateMessages(owner)
 			}
 			err = t.del(k)
@@ -216,58 +216,58 @@ func (t *Tx) deleteRecordsWithin(owner, first, last core.ID) error {
 		case within(p.Message):
 			ok = it.Next()
 		case p.Message.Compare(first) < 0:
-			ok = it.SeekGE(recordKey(owner, &core.RecordSet{Type: p.Type, Message: first}, removed))
+			ok = it.SeekGE(recordKey(owner, &engine.RecordSet{Type: p.Type, Message: first}, removed))
 		default: // no type has this byte, so the next key is of a later type
-			ok = it.SeekGE(recordKey(owner, &core.RecordSet{Type: p.Type + removedType}, removed))
+			ok = it.SeekGE(recordKey(owner, &engine.RecordSet{Type: p.Type + removedType}, removed))
 		}
 	}
 	return done(it, nil)
 }
 
-func recordsTag(owner core.ID) core.Subject {
-	return core.About(core.AboutRecords, owner, core.ID{})
+func recordsTag(owner engine.ID) engine.Subject {
+	return engine.About(engine.AboutRecords, owner, engine.ID{})
 }
 
 // typeTag is the tag of an owner's records of one type. The server's types have one each, because some change often.
-func typeTag(owner core.ID, typ string) core.Subject {
+func typeTag(owner engine.ID, typ string) engine.Subject {
 	if owner.IsZero() {
-		return core.AboutServerRecords(typ)
+		return engine.AboutServerRecords(typ)
 	}
 	return recordsTag(owner)
 }
 
-func (t *Tx) invalidateRecords(owner core.ID, typ string) {
+func (t *Tx) invalidateRecords(owner engine.ID, typ string) {
 	t.invalidate(recordsTag(owner))
 	t.invalidate(typeTag(owner, typ))
-	t.typeTags = append(t.typeTags, core.AboutRecordType(owner, typ))
+	t.typeTags = append(t.typeTags, engine.AboutRecordType(owner, typ))
 }
 
-func readRecord(g getter, owner core.ID, p core.RecordSet) (core.RecordSet, error) {
+func readRecord(g getter, owner engine.ID, p engine.RecordSet) (engine.RecordSet, error) {
 	v, err := g.get(recordKey(owner, &p, false))
 	if err != nil {
-		return core.RecordSet{}, err
+		return engine.RecordSet{}, err
 	}
 	return withValue(p, v)
 }
 
 // Record implements engine.RecordReader.
-func (s *Store) Record(owner, message core.ID, typ, key string) (core.RecordSet, error) {
+func (s *Store) Record(owner, message engine.ID, typ, key string) (engine.RecordSet, error) {
 	if s.lacksRecords(owner, typ) {
-		return core.RecordSet{}, core.ErrNotFound
+		return engine.RecordSet{}, engine.ErrNotFound
 	}
-	p := core.RecordSet{Type: typ, Key: key, Message: message}
+	p := engine.RecordSet{Type: typ, Key: key, Message: message}
 	sum := sha256.Sum256(recordKey(owner, &p, false))
-	answer, tag := core.About(aboutRecord, core.ID(sum[:idSize]), core.ID(sum[idSize:])), typeTag(owner, typ)
-	return cached(s.cache, answer, tag, tag, 0, func() (core.RecordSet, error) { return readRecord(s, owner, p) })
+	answer, tag := engine.About(aboutRecord, engine.ID(sum[:idSize]), engine.ID(sum[idSize:])), typeTag(owner, typ)
+	return cached(s.cache, answer, tag, tag, 0, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
 }
 
 // Record implements engine.RecordReader.
-func (t *Tx) Record(owner, message core.ID, typ, key string) (core.RecordSet, error) {
-	return readRecord(t, owner, core.RecordSet{Type: typ, Key: key, Message: message})
+func (t *Tx) Record(owner, message engine.ID, typ, key string) (engine.RecordSet, error) {
+	return readRecord(t, owner, engine.RecordSet{Type: typ, Key: key, Message: message})
 }
 
 // Records implements engine.RecordReader.
-func (s *Store) Records(owner core.ID, typ string) ([]core.RecordSet, error) {
+func (s *Store) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 	if s.lacksRecords(owner, typ) {
 		return nil, nil
 	}
@@ -275,18 +275,18 @@ func (s *Store) Records(owner core.ID, typ string) ([]core.RecordSet, error) {
 }
 
 // Records implements engine.RecordReader.
-func (t *Tx) Records(owner core.ID, typ string) ([]core.RecordSet, error) {
+func (t *Tx) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 	return t.s.records(owner, typ, typ+removedType, t)
 }
 
 // MessageRecords returns the records of one type that a message has, in order of key. Keys are UTF-8.
-func (s *Store) MessageRecords(room, message core.ID, typ string) ([]core.RecordSet, error) {
+func (s *Store) MessageRecords(room, message engine.ID, typ string) ([]engine.RecordSet, error) {
 	prefix := typ + beforeMessage + string(message[:])
 	return s.records(room, prefix, prefix+"\xff", nil)
 }
 
 // RecordsAfter implements engine.RecordPager.
-func (s *Store) RecordsAfter(owner core.ID, typ, key string, limit int) (list []core.RecordSet, err error) {
+func (s *Store) RecordsAfter(owner engine.ID, typ, key string, limit int) (list []engine.RecordSet, err error) {
 	if s.lacksRecords(owner, typ) {
 		return nil, nil
 	}
@@ -309,13 +309,13 @@ func (s *Store) RecordsAfter(owner core.ID, typ, key string, limit int) (list []
 
 // RecordsOf returns the records of a user, or of a room and its messages, in order of type, message
 // and key.
-func (s *Store) RecordsOf(owner core.ID) ([]core.RecordSet, error) {
+func (s *Store) RecordsOf(owner engine.ID) ([]engine.RecordSet, error) {
 	return s.records(owner, "\x03", "\xff", nil)
 }
 
 // records lists the records whose keys are in a range of types, with the changes of a batch if t is
 // not nil.
-func (s *Store) records(owner core.ID, from, to string, t *Tx) (list []core.RecordSet, err error) {
+func (s *Store) records(owner engine.ID, from, to string, t *Tx) (list []engine.RecordSet, err error) {
 	lower, upper := textKey(kindRecord, from, owner), textKey(kindRecord, to, owner)
 	it, err := s.within(lower, upper)
 	if err != nil {
@@ -347,14 +347,14 @@ func (s *Store) records(owner core.ID, from, to string, t *Tx) (list []core.Reco
 		}
 		if err == nil {
 			list = append(list, p)
-		} else if !errors.Is(err, core.ErrNotFound) {
+		} else if !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}
 	}
 	return list, nil
 }
 
-func readRecordKey(g getter, id core.ID) (string, error) {
+func readRecordKey(g getter, id engine.ID) (string, error) {
 	r, err := readUserRecord(g, id)
 	if err != nil || r.exists() {
 		return "", err
@@ -363,7 +363,7 @@ func readRecordKey(g getter, id core.ID) (string, error) {
 }
 
 // RecordKey implements engine.RecordReader.
-func (s *Store) RecordKey(id core.ID) (string, error) { return readRecordKey(s, id) }
+func (s *Store) RecordKey(id engine.ID) (string, error) { return readRecordKey(s, id) }
 
 // RecordKey implements engine.RecordReader.
-func (t *Tx) RecordKey(id core.ID) (string, error) { return readRecordKey(t, id) }
+func (t *Tx) RecordKey(id engine.ID) (string, error) { return readRecordKey(t, id) }

@@ -3,24 +3,24 @@ package storage
 import (
 	"encoding/binary"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Account implements engine.Registry.
-func (s *Store) Account(id core.ID) (core.Account, error) {
+func (s *Store) Account(id engine.ID) (engine.Account, error) {
 	u, err := s.User(id)
 	if err != nil {
-		return core.Account{}, err
+		return engine.Account{}, err
 	}
 	r, err := readUserRecord(s, id)
 	if err != nil {
-		return core.Account{}, err
+		return engine.Account{}, err
 	}
 	_, st, err := r.standing(s, id)
 	if err != nil {
-		return core.Account{}, err
+		return engine.Account{}, err
 	}
-	a := core.Account{
+	a := engine.Account{
 		User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended,
 		Password: r.Password.Value != "" && !r.deleted(), CreatedAt: r.Created.Time(),
 	}
@@ -29,13 +29,13 @@ func (s *Store) Account(id core.ID) (core.Account, error) {
 		err = errRecord
 	}
 	if err == nil && v != nil {
-		a.LastSignIn = core.Time(binary.BigEndian.Uint64(v))
+		a.LastSignIn = engine.Time(binary.BigEndian.Uint64(v))
 	}
 	return a, err
 }
 
 // Users implements engine.Registry.
-func (s *Store) Users(after core.ID, limit int) ([]core.ID, error) {
+func (s *Store) Users(after engine.ID, limit int) ([]engine.ID, error) {
 	return s.existing(kindUser, after, limit, func(v []byte) (bool, error) {
 		r := new(userRecord)
 		err := decodeRecord(v, r)
@@ -44,7 +44,7 @@ func (s *Store) Users(after core.ID, limit int) ([]core.ID, error) {
 }
 
 // EachName implements engine.Names.
-func (s *Store) EachName(fn func(id core.ID, username, displayName string)) error {
+func (s *Store) EachName(fn func(id engine.ID, username, displayName string)) error {
 	return s.scan([]byte{kindUser}, func(k key, v []byte) error {
 		r := new(userRecord)
 		err := decodeRecord(v, r)
@@ -58,23 +58,23 @@ func (s *Store) EachName(fn func(id core.ID, username, displayName string)) erro
 // scannedUser and scannedRoom are the fields of userRecord and roomRecord that a scan needs.
 // Decoding takes most of its time, so it skips the others.
 type scannedUser struct {
-	Created  core.ID         `cbor:"1,keyasint"`
+	Created  engine.ID       `cbor:"1,keyasint"`
 	Admin    register[bool]  `cbor:"6,keyasint"`
 	Bot      register[bool]  `cbor:"7,keyasint"`
 	Disabled *register[bool] `cbor:"8,keyasint"`
-	Deleted  core.ID         `cbor:"9,keyasint"`
+	Deleted  engine.ID       `cbor:"9,keyasint"`
 }
 
 type scannedRoom struct {
-	Created core.ID           `cbor:"1,keyasint"`
+	Created engine.ID         `cbor:"1,keyasint"`
 	Name    register[string]  `cbor:"3,keyasint"`
 	Direct  register[bool]    `cbor:"6,keyasint"`
-	Deleted core.ID           `cbor:"7,keyasint"`
+	Deleted engine.ID         `cbor:"7,keyasint"`
 	Title   *register[string] `cbor:"9,keyasint"`
 }
 
 // ScanAccounts implements engine.Scanner.
-func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
+func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) error {
 	records, err := newProber(s.view()) // most accounts lack the records of guests and suspensions
 	if err != nil {
 		return err
@@ -87,26 +87,26 @@ func (s *Store) ScanAccounts(after core.ID, fn func(core.Account) bool) error {
 			return true, err
 		}
 		role, st, err := r.standing(records, k.ids[0])
-		u := core.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
-		return err == nil && fn(core.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
+		u := engine.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
+		return err == nil && fn(engine.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
 	})
 	return done(&iterator{records.it, &s.reads}, err)
 }
 
 // ScanRooms implements engine.Scanner.
-func (s *Store) ScanRooms(after core.ID, fn func(core.Room) bool) error {
+func (s *Store) ScanRooms(after engine.ID, fn func(engine.Room) bool) error {
 	return s.listAfter([]byte{kindRoom}, idKey(kindRoom, after), func(k key, v []byte) (bool, error) {
 		var part scannedRoom
 		err := decodeRecord(v, &part)
 		if r := (roomRecord{Created: part.Created, Deleted: part.Deleted}); err != nil || !r.exists() {
 			return true, err
 		}
-		return fn(core.Room{ID: k.ids[0], Name: part.Name.Value, Title: part.Title.get(), Direct: part.Direct.Value}), nil
+		return fn(engine.Room{ID: k.ids[0], Name: part.Name.Value, Title: part.Title.get(), Direct: part.Direct.Value}), nil
 	})
 }
 
 // Rooms implements engine.Registry.
-func (s *Store) Rooms(after core.ID, limit int) ([]core.ID, error) {
+func (s *Store) Rooms(after engine.ID, limit int) ([]engine.ID, error) {
 	return s.existing(kindRoom, after, limit, func(v []byte) (bool, error) {
 		r := new(roomRecord)
 		err := decodeRecord(v, r)
@@ -116,7 +116,7 @@ func (s *Store) Rooms(after core.ID, limit int) ([]core.ID, error) {
 
 // existing lists the IDs of a kind for which exists is true. It skips what has been deleted, and
 // what has not been created yet.
-func (s *Store) existing(kind byte, after core.ID, limit int, exists func(record []byte) (bool, error)) (ids []core.ID, err error) {
+func (s *Store) existing(kind byte, after engine.ID, limit int, exists func(record []byte) (bool, error)) (ids []engine.ID, err error) {
 	err = s.listAfter([]byte{kind}, idKey(kind, after), func(k key, v []byte) (bool, error) {
 		ok, err := exists(v)
 		if ok {
@@ -128,10 +128,10 @@ func (s *Store) existing(kind byte, after core.ID, limit int, exists func(record
 }
 
 // RoomMade implements engine.Registry.
-func (s *Store) RoomMade(id core.ID) (core.Time, error) {
+func (s *Store) RoomMade(id engine.ID) (engine.Time, error) {
 	r, err := readRoomRecord(s, id)
 	if err == nil && !r.exists() {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	return r.Created.Time(), err
 }

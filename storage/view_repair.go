@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // After a downgrade, an older version applies the events that it knows, but not to views that were
@@ -102,7 +102,7 @@ func isDamage(err error) bool {
 }
 
 // inlineEvents returns a step that calls fn for all events but posts. Their payloads are not decoded.
-func inlineEvents(fn func(*core.Event) error) func(key, []byte) error {
+func inlineEvents(fn func(*engine.Event) error) func(key, []byte) error {
 	return func(_ key, entry []byte) error {
 		_, e, err := parseEntry(entry)
 		if e == nil {
@@ -113,16 +113,16 @@ func inlineEvents(fn func(*core.Event) error) func(key, []byte) error {
 }
 
 // replayRegister derives an event again if its register may have been dropped.
-func (r *viewRepair) replayRegister(e *core.Event) error {
+func (r *viewRepair) replayRegister(e *engine.Event) error {
 	switch {
-	case (e.Kind == core.KindAvatarSet || e.Kind == core.KindRoomDetails) && r.s.DecodePayload(e) == nil:
+	case (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil:
 		return r.t.derive(e)
-	case (e.Kind == core.KindRoomCreated || e.Kind == core.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
+	case (e.Kind == engine.KindRoomCreated || e.Kind == engine.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
 		return r.t.noteName(e)
-	case e.Kind == core.KindRecordSet:
+	case e.Kind == engine.KindRecordSet:
 		return r.replayFollow(e)
-	case e.Kind == core.KindEdited && bytes.Contains(e.Data, []byte(core.StreamInterrupted)) && r.s.DecodePayload(e) == nil:
-		if p, ok := e.Payload.(*core.Edited); ok && p.End == core.StreamInterrupted {
+	case e.Kind == engine.KindEdited && bytes.Contains(e.Data, []byte(engine.StreamInterrupted)) && r.s.DecodePayload(e) == nil:
+		if p, ok := e.Payload.(*engine.Edited); ok && p.End == engine.StreamInterrupted {
 			return r.t.set(threadKey(repairInterrupted, p.Message), []byte{})
 		}
 	}
@@ -130,11 +130,11 @@ func (r *viewRepair) replayRegister(e *core.Event) error {
 }
 
 // replayEdit derives an edit again if it competes with an interruption.
-func (r *viewRepair) replayEdit(e *core.Event) error {
-	if e.Kind != core.KindEdited || r.s.DecodePayload(e) != nil {
+func (r *viewRepair) replayEdit(e *engine.Event) error {
+	if e.Kind != engine.KindEdited || r.s.DecodePayload(e) != nil {
 		return nil
 	}
-	p, ok := e.Payload.(*core.Edited)
+	p, ok := e.Payload.(*engine.Edited)
 	if !ok {
 		return nil
 	}
@@ -167,7 +167,7 @@ func (r *viewRepair) defaultRoom(k key, _ []byte) error {
 }
 
 // isDeleted reports whether a message or its room is deleted. For an avatar both IDs are its owner's.
-func isDeleted(g getter, room, message core.ID) (bool, error) {
+func isDeleted(g getter, room, message engine.ID) (bool, error) {
 	r, err := readRoomRecord(g, room)
 	if err != nil || !r.Deleted.IsZero() {
 		return err == nil, err

@@ -5,24 +5,24 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // roomRecord is a room, in registers like those of a user.
 type roomRecord struct {
-	Created core.ID          `cbor:"1,keyasint,omitzero"` // the first creation; zero: none yet
-	By      core.ID          `cbor:"2,keyasint,omitzero"` // the creator, from the first creation
+	Created engine.ID        `cbor:"1,keyasint,omitzero"` // the first creation; zero: none yet
+	By      engine.ID        `cbor:"2,keyasint,omitzero"` // the creator, from the first creation
 	Name    register[string] `cbor:"3,keyasint,omitzero"`
 	Topic   register[string] `cbor:"4,keyasint,omitzero"`
 	Private register[bool]   `cbor:"5,keyasint,omitzero"`
 	Direct  register[bool]   `cbor:"6,keyasint,omitzero"`
-	Deleted core.ID          `cbor:"7,keyasint,omitzero"` // the first deletion; a room is never undeleted
+	Deleted engine.ID        `cbor:"7,keyasint,omitzero"` // the first deletion; a room is never undeleted
 
 	Archived *register[bool]   `cbor:"8,keyasint,omitempty"` // nil: never set
 	Title    *register[string] `cbor:"9,keyasint,omitempty"`
 	Default  *register[bool]   `cbor:"10,keyasint,omitempty"`
 
-	Avatar *register[core.StoredFile] `cbor:"11,keyasint,omitempty"`
+	Avatar *register[engine.StoredFile] `cbor:"11,keyasint,omitempty"`
 }
 
 func (r *roomRecord) exists() bool { return !r.Created.IsZero() && r.Deleted.IsZero() }
@@ -41,7 +41,7 @@ func (r *roomRecord) public() bool {
 // open reports whether new accounts join the room.
 func (r *roomRecord) open() bool { return r.public() && r.Default.get() }
 
-func readRoomRecord(g getter, id core.ID) (*roomRecord, error) {
+func readRoomRecord(g getter, id engine.ID) (*roomRecord, error) {
 	r := new(roomRecord)
 	v, err := g.get(idKey(kindRoom, id))
 	if err != nil || v == nil {
@@ -50,17 +50,17 @@ func readRoomRecord(g getter, id core.ID) (*roomRecord, error) {
 	return r, decodeRecord(v, r)
 }
 
-func readRoom(g getter, id core.ID) (core.Room, error) {
+func readRoom(g getter, id engine.ID) (engine.Room, error) {
 	r, err := readRoomRecord(g, id)
 	if err == nil && !r.exists() {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
-		return core.Room{}, err
+		return engine.Room{}, err
 	}
-	out := core.Room{
+	out := engine.Room{
 		ID: id, Title: r.Title.get(), Topic: r.Topic.Value, Private: r.Private.Value, Direct: r.Direct.Value,
-		Archived: r.Archived.get(), Default: r.open(), Avatar: core.AvatarURL("rooms", id, r.avatar().Hash),
+		Archived: r.Archived.get(), Default: r.open(), Avatar: engine.AvatarURL("rooms", id, r.avatar().Hash),
 	}
 	if out.Name, err = shownName(g, spaceRoom, r.Name.Value, id); err != nil {
 		return out, err
@@ -80,37 +80,37 @@ func readRoom(g getter, id core.ID) (core.Room, error) {
 }
 
 // Room implements engine.Reader.
-func (s *Store) Room(id core.ID) (core.Room, error) {
-	a := core.About(core.AboutRoom, id, core.ID{})
-	return cached(s.cache, a, a, a, 256, func() (core.Room, error) { return readRoom(s, id) })
+func (s *Store) Room(id engine.ID) (engine.Room, error) {
+	a := engine.About(engine.AboutRoom, id, engine.ID{})
+	return cached(s.cache, a, a, a, 256, func() (engine.Room, error) { return readRoom(s, id) })
 }
 
 // Room implements engine.Reader.
-func (t *Tx) Room(id core.ID) (core.Room, error) {
-	if t.unchanged(core.About(core.AboutRoom, id, core.ID{})) {
+func (t *Tx) Room(id engine.ID) (engine.Room, error) {
+	if t.unchanged(engine.About(engine.AboutRoom, id, engine.ID{})) {
 		return t.s.Room(id)
 	}
 	return readRoom(t, id)
 }
 
 // RoomNamed implements engine.Reader.
-func (s *Store) RoomNamed(name string) (core.ID, error) { return s.named(spaceRoom, name) }
+func (s *Store) RoomNamed(name string) (engine.ID, error) { return s.named(spaceRoom, name) }
 
 // RoomNamed implements engine.Reader.
-func (t *Tx) RoomNamed(name string) (core.ID, error) { return named(t, spaceRoom, name) }
+func (t *Tx) RoomNamed(name string) (engine.ID, error) { return named(t, spaceRoom, name) }
 
-func readRoomExists(g getter, id core.ID) (bool, error) {
+func readRoomExists(g getter, id engine.ID) (bool, error) {
 	r, err := readRoomRecord(g, id)
 	return !r.Created.IsZero() || !r.Deleted.IsZero(), err
 }
 
 // RoomExists implements engine.Reader.
-func (s *Store) RoomExists(id core.ID) (bool, error) { return readRoomExists(s, id) }
+func (s *Store) RoomExists(id engine.ID) (bool, error) { return readRoomExists(s, id) }
 
 // RoomExists implements engine.Reader.
-func (t *Tx) RoomExists(id core.ID) (bool, error) { return readRoomExists(t, id) }
+func (t *Tx) RoomExists(id engine.ID) (bool, error) { return readRoomExists(t, id) }
 
-func (t *Tx) createRoom(e *core.Event, p *core.RoomCreated) error {
+func (t *Tx) createRoom(e *engine.Event, p *engine.RoomCreated) error {
 	err := t.changeRoom(e.Room, func(r *roomRecord) {
 		id := e.ID()
 		if minID(r.Created, id) == id {
@@ -135,7 +135,7 @@ func (t *Tx) createRoom(e *core.Event, p *core.RoomCreated) error {
 	return nil
 }
 
-func (t *Tx) updateRoom(e *core.Event, p *core.RoomUpdated) error {
+func (t *Tx) updateRoom(e *engine.Event, p *engine.RoomUpdated) error {
 	return t.changeRoom(e.Room, func(r *roomRecord) {
 		r.Name.setPtr(e.ID(), p.Name)
 		r.Topic.setPtr(e.ID(), p.Topic)
@@ -143,7 +143,7 @@ func (t *Tx) updateRoom(e *core.Event, p *core.RoomUpdated) error {
 	})
 }
 
-func (t *Tx) detailRoom(e *core.Event, p *core.RoomDetails) error {
+func (t *Tx) detailRoom(e *engine.Event, p *engine.RoomDetails) error {
 	return t.changeRoom(e.Room, func(r *roomRecord) {
 		if p.Title != nil {
 			r.Title = r.Title.with(e.ID(), *p.Title)
@@ -154,16 +154,16 @@ func (t *Tx) detailRoom(e *core.Event, p *core.RoomDetails) error {
 	})
 }
 
-func (t *Tx) deleteRoom(e *core.Event) error {
+func (t *Tx) deleteRoom(e *engine.Event) error {
 	err := t.changeRoom(e.Room, func(r *roomRecord) { r.Deleted = minID(r.Deleted, e.ID()) })
 	if err != nil {
 		return err
 	}
-	return errors.Join(t.releaseRoom(e.Room), t.deleteRecords(e.Room, core.ID{}))
+	return errors.Join(t.releaseRoom(e.Room), t.deleteRecords(e.Room, engine.ID{}))
 }
 
 // changeRoom applies an event to a room's record, and updates the indexes.
-func (t *Tx) changeRoom(id core.ID, apply func(r *roomRecord)) error {
+func (t *Tx) changeRoom(id engine.ID, apply func(r *roomRecord)) error {
 	r, err := readRoomRecord(t, id)
 	if err != nil {
 		return err
@@ -182,7 +182,7 @@ func (t *Tx) changeRoom(id core.ID, apply func(r *roomRecord)) error {
 	if err := t.keepAvatar(id, avatar, r.avatar()); err != nil {
 		return err
 	}
-	t.invalidate(core.About(core.AboutRoom, id, core.ID{}))
+	t.invalidate(engine.About(engine.AboutRoom, id, engine.ID{}))
 	if !r.Deleted.IsZero() { // a late event may change whether RoomsEverNamed lists it
 		t.invalidate(nameTag(spaceRoom, name))
 		t.invalidate(nameTag(spaceRoom, r.Name.Value))
@@ -214,8 +214,8 @@ func (t *Tx) changeRoom(id core.ID, apply func(r *roomRecord)) error {
 }
 
 // DefaultRooms implements engine.Defaults.
-func (s *Store) DefaultRooms() (rooms []core.ID, err error) {
-	rooms, err = cached(s.cache, defaultTag, publicTag, publicTag, 64, func() (rooms []core.ID, err error) {
+func (s *Store) DefaultRooms() (rooms []engine.ID, err error) {
+	rooms, err = cached(s.cache, defaultTag, publicTag, publicTag, 64, func() (rooms []engine.ID, err error) {
 		err = s.scan([]byte{kindDefault}, func(k key, _ []byte) error { rooms = append(rooms, k.ids[0]); return nil })
 		return rooms, err
 	})
@@ -223,7 +223,7 @@ func (s *Store) DefaultRooms() (rooms []core.ID, err error) {
 }
 
 // PublicRooms implements engine.Pages. The cursor is a key of the index.
-func (s *Store) PublicRooms(after string, limit int) (rooms []core.Room, next string, err error) {
+func (s *Store) PublicRooms(after string, limit int) (rooms []engine.Room, next string, err error) {
 	start := []byte{kindPublic, noSuffix}
 	if after != "" {
 		if start, err = publicCursor(after); err != nil {
@@ -231,7 +231,7 @@ func (s *Store) PublicRooms(after string, limit int) (rooms []core.Room, next st
 		}
 	}
 	limit = max(limit, 1)
-	var ids []core.ID
+	var ids []engine.ID
 	var last []byte
 	err = s.listAfter([]byte{kindPublic}, start, func(k key, _ []byte) (bool, error) {
 		if len(ids) == limit {
@@ -246,7 +246,7 @@ func (s *Store) PublicRooms(after string, limit int) (rooms []core.Room, next st
 	}
 	for _, id := range ids {
 		r, err := s.Room(id)
-		if errors.Is(err, core.ErrNotFound) || err == nil && (r.Private || r.Direct || r.Archived) {
+		if errors.Is(err, engine.ErrNotFound) || err == nil && (r.Private || r.Direct || r.Archived) {
 			continue // deleted or closed since the scan
 		}
 		if err != nil {
@@ -266,9 +266,9 @@ func publicCursor(after string) ([]byte, error) {
 		}
 	}
 	if err != nil {
-		return nil, &core.Error{
-			Code: core.CodeInvalidField, Message: "the cursor is not valid for the list of rooms",
-			Fields: []core.FieldError{{Field: "after", Code: "malformed"}},
+		return nil, &engine.Error{
+			Code: engine.CodeInvalidField, Message: "the cursor is not valid for the list of rooms",
+			Fields: []engine.FieldError{{Field: "after", Code: "malformed"}},
 		}
 	}
 	return b, nil

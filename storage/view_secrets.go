@@ -4,10 +4,10 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-func (t *Tx) nodeKey(e *core.Event, p *core.NodeKey) error {
+func (t *Tx) nodeKey(e *engine.Event, p *engine.NodeKey) error {
 	k := originKey(kindNodeKey, e.Origin)
 	v, err := t.get(k)
 	if err != nil {
@@ -19,12 +19,12 @@ func (t *Tx) nodeKey(e *core.Event, p *core.NodeKey) error {
 			return err
 		}
 	}
-	t.invalidate(core.AboutKeyOf(e.Origin))
+	t.invalidate(engine.AboutKeyOf(e.Origin))
 	id := e.ID()
 	return t.set(k, append(append([]byte(nil), id[:]...), p.Public...))
 }
 
-func (t *Tx) revoke(e *core.Event, p *core.TokenRevoked) error {
+func (t *Tx) revoke(e *engine.Event, p *engine.TokenRevoked) error {
 	k := idKey(kindToken, p.Token)
 	v, err := t.get(k)
 	if err != nil {
@@ -34,7 +34,7 @@ func (t *Tx) revoke(e *core.Event, p *core.TokenRevoked) error {
 	if len(v) == 8 {
 		expires = max(expires, binary.BigEndian.Uint64(v))
 	}
-	t.invalidate(core.About(core.AboutToken, p.Token, core.ID{}))
+	t.invalidate(engine.About(engine.AboutToken, p.Token, engine.ID{}))
 	t.note(t.set(k, binary.BigEndian.AppendUint64(nil, expires)))
 	return t.endSignIn(e.User, p.Token)
 }
@@ -42,17 +42,17 @@ func (t *Tx) revoke(e *core.Event, p *core.TokenRevoked) error {
 func isPresent(value []byte, err error) (bool, error) { return value != nil, err }
 
 // TokenRevoked implements engine.Secrets.
-func (s *Store) TokenRevoked(token core.ID) (bool, error) {
-	a := core.About(core.AboutToken, token, core.ID{})
+func (s *Store) TokenRevoked(token engine.ID) (bool, error) {
+	a := engine.About(engine.AboutToken, token, engine.ID{})
 	return cached(s.cache, a, a, a, 0, func() (bool, error) { return isPresent(s.probe(idKey(kindToken, token))) })
 }
 
 // TokenRevoked implements engine.Secrets.
-func (t *Tx) TokenRevoked(token core.ID) (bool, error) {
+func (t *Tx) TokenRevoked(token engine.ID) (bool, error) {
 	return isPresent(t.get(idKey(kindToken, token)))
 }
 
-func readNodeKey(g getter, o core.Origin) ([]byte, error) {
+func readNodeKey(g getter, o engine.Origin) ([]byte, error) {
 	v, err := orNotFound(g.get(originKey(kindNodeKey, o)))
 	if err != nil {
 		return nil, err
@@ -62,22 +62,22 @@ func readNodeKey(g getter, o core.Origin) ([]byte, error) {
 }
 
 // NodeKey implements engine.Secrets.
-func (s *Store) NodeKey(o core.Origin) ([]byte, error) {
-	a := core.AboutKeyOf(o)
+func (s *Store) NodeKey(o engine.Origin) ([]byte, error) {
+	a := engine.AboutKeyOf(o)
 	public, err := cached(s.cache, a, a, a, 32, func() ([]byte, error) { return readNodeKey(s, o) })
 	return slices.Clone(public), err
 }
 
 // NodeKey implements engine.Secrets.
-func (t *Tx) NodeKey(o core.Origin) ([]byte, error) { return readNodeKey(t, o) }
+func (t *Tx) NodeKey(o engine.Origin) ([]byte, error) { return readNodeKey(t, o) }
 
 // InviteUsed implements engine.Secrets.
-func (s *Store) InviteUsed(invite core.ID) (bool, error) {
+func (s *Store) InviteUsed(invite engine.ID) (bool, error) {
 	return isPresent(s.probe(idKey(kindInvite, invite)))
 }
 
 // InviteUsed implements engine.Secrets.
-func (t *Tx) InviteUsed(invite core.ID) (bool, error) {
+func (t *Tx) InviteUsed(invite engine.ID) (bool, error) {
 	return isPresent(t.get(idKey(kindInvite, invite)))
 }
 

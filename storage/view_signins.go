@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The stored sign-ins must not depend on the order in which events arrive, nor on this node's
@@ -19,7 +19,7 @@ import (
 
 // signIn is the stored value of a sign-in.
 type signIn struct {
-	expires core.Time
+	expires engine.Time
 	agent   string
 }
 
@@ -31,14 +31,14 @@ func parseSignIn(b []byte) (signIn, error) {
 	if len(b) < 8 {
 		return signIn{}, errRecord
 	}
-	return signIn{core.Time(binary.BigEndian.Uint64(b)), string(b[8:])}, nil
+	return signIn{engine.Time(binary.BigEndian.Uint64(b)), string(b[8:])}, nil
 }
 
-func (s signIn) of(token core.ID) core.SignIn {
-	return core.SignIn{ID: token, At: token.Time(), Expires: s.expires, Agent: s.agent}
+func (s signIn) of(token engine.ID) engine.SignIn {
+	return engine.SignIn{ID: token, At: token.Time(), Expires: s.expires, Agent: s.agent}
 }
 
-func (t *Tx) signedIn(e *core.Event, p *core.TokenIssued) error {
+func (t *Tx) signedIn(e *engine.Event, p *engine.TokenIssued) error {
 	latest, err := t.latestSignIn(e.User, e.Stamp.Time())
 	if err != nil || p.Expires <= latest {
 		return err
@@ -60,7 +60,7 @@ func (t *Tx) signedIn(e *core.Event, p *core.TokenIssued) error {
 		return nil // a duplicate: the value that sorts later stays, in whatever order they arrive
 	}
 	if t.signIns[e.User] == nil {
-		t.signIns[e.User] = map[core.ID]struct{}{}
+		t.signIns[e.User] = map[engine.ID]struct{}{}
 	}
 	t.signIns[e.User][p.Token] = struct{}{}
 	return t.set(k, now)
@@ -68,7 +68,7 @@ func (t *Tx) signedIn(e *core.Event, p *core.TokenIssued) error {
 
 // latestSignIn returns the time of the user's last sign-in, which is now at least at. If that
 // changes, it deletes the sign-ins that have expired by then.
-func (t *Tx) latestSignIn(user core.ID, at core.Time) (core.Time, error) {
+func (t *Tx) latestSignIn(user engine.ID, at engine.Time) (engine.Time, error) {
 	k := idKey(kindLatest, user)
 	v, err := t.get(k)
 	if err != nil {
@@ -78,16 +78,16 @@ func (t *Tx) latestSignIn(user core.ID, at core.Time) (core.Time, error) {
 		if len(v) != 8 {
 			return 0, errRecord
 		}
-		if old := core.Time(binary.BigEndian.Uint64(v)); old >= at {
+		if old := engine.Time(binary.BigEndian.Uint64(v)); old >= at {
 			return old, nil
 		}
 	}
 	t.note(t.set(k, binary.BigEndian.AppendUint64(nil, uint64(at))))
-	return at, t.dropSignIns(user, func(s core.SignIn) bool { return s.Expires <= at })
+	return at, t.dropSignIns(user, func(s engine.SignIn) bool { return s.Expires <= at })
 }
 
 // dropSignIns deletes the user's sign-ins for which which is true.
-func (t *Tx) dropSignIns(user core.ID, which func(core.SignIn) bool) error {
+func (t *Tx) dropSignIns(user engine.ID, which func(engine.SignIn) bool) error {
 	list, err := t.SignIns(user)
 	for i := range list {
 		if which(list[i]) {
@@ -99,7 +99,7 @@ func (t *Tx) dropSignIns(user core.ID, which func(core.SignIn) bool) error {
 
 // endSignIn deletes the sign-in of a revoked token. If the revocation arrives first, the sign-in
 // finds it and is not stored.
-func (t *Tx) endSignIn(user, token core.ID) error {
+func (t *Tx) endSignIn(user, token engine.ID) error {
 	k := idKey(kindSignIn, user, token)
 	v, err := t.get(k)
 	if err != nil || v == nil {
@@ -109,15 +109,15 @@ func (t *Tx) endSignIn(user, token core.ID) error {
 }
 
 // SignIns implements engine.Secrets.
-func (s *Store) SignIns(user core.ID) (list []core.SignIn, err error) {
-	err = s.eachSignIn(user, func(token core.ID, v []byte) error {
+func (s *Store) SignIns(user engine.ID) (list []engine.SignIn, err error) {
+	err = s.eachSignIn(user, func(token engine.ID, v []byte) error {
 		list, err = appendSignIn(list, token, v)
 		return err
 	})
 	return list, err
 }
 
-func appendSignIn(list []core.SignIn, token core.ID, value []byte) ([]core.SignIn, error) {
+func appendSignIn(list []engine.SignIn, token engine.ID, value []byte) ([]engine.SignIn, error) {
 	v, err := parseSignIn(value)
 	if err != nil {
 		return list, err
@@ -125,17 +125,17 @@ func appendSignIn(list []core.SignIn, token core.ID, value []byte) ([]core.SignI
 	return append(list, v.of(token)), nil
 }
 
-func (s *Store) eachSignIn(user core.ID, fn func(token core.ID, value []byte) error) error {
-	return s.listAfter(appendIDs(nil, kindSignIn, user), idKey(kindSignIn, user, core.ID{}), func(k key, v []byte) (bool, error) {
+func (s *Store) eachSignIn(user engine.ID, fn func(token engine.ID, value []byte) error) error {
+	return s.listAfter(appendIDs(nil, kindSignIn, user), idKey(kindSignIn, user, engine.ID{}), func(k key, v []byte) (bool, error) {
 		return true, fn(k.ids[1], v)
 	})
 }
 
 // SignIns implements engine.Secrets. It returns those on disk, with the changes of the batch, and
 // those that the batch has added.
-func (t *Tx) SignIns(user core.ID) (list []core.SignIn, err error) {
+func (t *Tx) SignIns(user engine.ID) (list []engine.SignIn, err error) {
 	added := t.signIns[user]
-	err = t.s.eachSignIn(user, func(token core.ID, v []byte) error {
+	err = t.s.eachSignIn(user, func(token engine.ID, v []byte) error {
 		if _, ok := added[token]; ok {
 			return nil
 		}
@@ -155,6 +155,6 @@ func (t *Tx) SignIns(user core.ID) (list []core.SignIn, err error) {
 			list, err = appendSignIn(list, token, v)
 		}
 	}
-	slices.SortFunc(list, func(a, b core.SignIn) int { return a.ID.Compare(b.ID) })
+	slices.SortFunc(list, func(a, b engine.SignIn) int { return a.ID.Compare(b.ID) })
 	return list, err
 }

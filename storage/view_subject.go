@@ -4,10 +4,10 @@ import (
 	"errors"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-// Users and messages may show the subjects of their accounts (internal/core/subjects.go). No index leads from
+// Users and messages may show the subjects of their accounts (engine/subjects.go). No index leads from
 // an author to the cached pages that show them, so a change of a subject invalidates the whole cache. That
 // is rare. A new account is no such change, unless a message of another node has arrived before it.
 
@@ -27,29 +27,29 @@ func (s *Store) ShowSubjects(on bool) {
 }
 
 // readShownUser is readUser with the subject, if that is shown.
-func (s *Store) readShownUser(g getter, id core.ID) (core.User, error) {
+func (s *Store) readShownUser(g getter, id engine.ID) (engine.User, error) {
 	u, err := readUser(g, id)
 	if err != nil || !s.subjects.on.Load() {
 		return u, err
 	}
-	stored, err := readRecord(g, id, core.RecordSet{Type: core.AccountSubjects.Name})
-	if errors.Is(err, core.ErrNotFound) {
+	stored, err := readRecord(g, id, engine.RecordSet{Type: engine.AccountSubjects.Name})
+	if errors.Is(err, engine.ErrNotFound) {
 		return u, nil
 	}
 	if err != nil {
-		return core.User{}, err
+		return engine.User{}, err
 	}
 	u.Subject = subjectIn(&stored)
-	if !s.subjects.warned.Load() && core.IsAddress(u.Subject) && !s.subjects.warned.Swap(true) {
+	if !s.subjects.warned.Load() && engine.IsAddress(u.Subject) && !s.subjects.warned.Swap(true) {
 		s.log.Warn("a subject is an e-mail address or a telephone number, and other users can read it", "user", id,
 			"remedy", "turn --show-subjects off, unless your users may know each other's addresses")
 	}
 	return u, nil
 }
 
-// subjectIn returns the subject in a record of core.AccountSubjects; "" if it is removed or malformed.
-func subjectIn(p *core.RecordSet) string {
-	record, _, err := core.AccountSubjects.Decode(nil, p)
+// subjectIn returns the subject in a record of engine.AccountSubjects; "" if it is removed or malformed.
+func subjectIn(p *engine.RecordSet) string {
+	record, _, err := engine.AccountSubjects.Decode(nil, p)
 	if err != nil {
 		return ""
 	}
@@ -57,7 +57,7 @@ func subjectIn(p *core.RecordSet) string {
 }
 
 // withSubjects adds their authors' subjects to messages, if subjects are shown.
-func (s *Store) withSubjects(list ...*core.Message) error {
+func (s *Store) withSubjects(list ...*engine.Message) error {
 	if !s.subjects.on.Load() {
 		return nil
 	}
@@ -66,7 +66,7 @@ func (s *Store) withSubjects(list ...*core.Message) error {
 			continue
 		}
 		u, err := s.User(m.User)
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			// Either the second read finds the account, or the commit that creates it finds the flag.
 			s.subjects.authorMissing.Store(true)
 			u, err = s.User(m.User)
@@ -80,11 +80,11 @@ func (s *Store) withSubjects(list ...*core.Message) error {
 }
 
 // subjectChanges invalidates what shows the subject of a user, if it is about to be another one.
-func (t *Tx) subjectChanges(user core.ID, subject string) error {
+func (t *Tx) subjectChanges(user engine.ID, subject string) error {
 	if !t.s.subjects.on.Load() {
 		return nil
 	}
-	t.invalidate(core.About(core.AboutUser, user, core.ID{}))
+	t.invalidate(engine.About(engine.AboutUser, user, engine.ID{}))
 	committed, err := t.s.User(user)
 	if err != nil {
 		return ignoreNotFound(err)

@@ -3,7 +3,7 @@ package storage
 import (
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Events of kinds that this version does not know stay in the log and are replicated. Each leaves
@@ -16,13 +16,13 @@ import (
 // (snapshot_verifier.go).
 
 // knows reports whether this version derives views from events of a kind.
-func (s *Store) knows(k core.Kind) bool {
-	return (s.hidden == nil || !s.hidden(k)) && core.NewPayload(k) != nil
+func (s *Store) knows(k engine.Kind) bool {
+	return (s.hidden == nil || !s.hidden(k)) && engine.NewPayload(k) != nil
 }
 
 func (s *Store) kinds() (set kindSet) {
 	for k := range 256 {
-		if k := core.Kind(k); s.knows(k) {
+		if k := engine.Kind(k); s.knows(k) {
 			set.add(k)
 		}
 	}
@@ -35,7 +35,7 @@ const deriveBatch = 512 // events
 func (s *Store) deriveKnown(h *heads) error {
 	total := 0
 	for k := range 256 {
-		if k := core.Kind(k); s.knows(k) {
+		if k := engine.Kind(k); s.knows(k) {
 			n, err := s.deriveKind(k, h)
 			if err != nil {
 				return err
@@ -49,7 +49,7 @@ func (s *Store) deriveKnown(h *heads) error {
 	return nil
 }
 
-func (s *Store) deriveKind(kind core.Kind, h *heads) (total int, err error) {
+func (s *Store) deriveKind(kind engine.Kind, h *heads) (total int, err error) {
 	prefix := []byte{kindUnknown, byte(kind)}
 	at, _ := bounds(prefix)
 	for {
@@ -79,7 +79,7 @@ func (s *Store) deriveNotes(notes []key, h *heads) (n int, err error) {
 	defer t.close()
 	for i := range notes {
 		e, err := s.logged(notes[i].origin, notes[i].seq)
-		if errors.Is(err, &core.Error{Code: core.CodeInvalidField}) {
+		if errors.Is(err, &engine.Error{Code: engine.CodeInvalidField}) {
 			// The event stays in the log unchanged. A node that knows the kind would not have accepted it.
 			s.log.Warn("an event's content cannot be read: views omit it", "origin", notes[i].origin, "seq", notes[i].seq, "err", err)
 			continue
@@ -95,7 +95,7 @@ func (s *Store) deriveNotes(notes []key, h *heads) (n int, err error) {
 }
 
 // logged reads one event of the log.
-func (s *Store) logged(o core.Origin, seq uint64) (*core.Event, error) {
+func (s *Store) logged(o engine.Origin, seq uint64) (*engine.Event, error) {
 	v, err := orNotFound(s.get(logKey(o, seq)))
 	if err != nil {
 		return nil, err

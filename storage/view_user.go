@@ -3,24 +3,24 @@ package storage
 import (
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // userRecord is an account. Each register keeps the latest value that any event has set. So two
 // creations of one account, and updates that arrive before the creation, give the same result in
 // every order.
 type userRecord struct {
-	Created     core.ID          `cbor:"1,keyasint,omitzero"` // the first creation; zero: none yet
+	Created     engine.ID        `cbor:"1,keyasint,omitzero"` // the first creation; zero: none yet
 	Username    register[string] `cbor:"2,keyasint,omitzero"`
 	DisplayName register[string] `cbor:"3,keyasint,omitzero"`
 	Password    register[string] `cbor:"4,keyasint,omitzero"`
-	Changed     core.ID          `cbor:"5,keyasint,omitzero"` // the last update that set the password
+	Changed     engine.ID        `cbor:"5,keyasint,omitzero"` // the last update that set the password
 	Admin       register[bool]   `cbor:"6,keyasint,omitzero"`
 	Bot         register[bool]   `cbor:"7,keyasint,omitzero"`
 	Disabled    *register[bool]  `cbor:"8,keyasint,omitempty"` // nil: never set
-	Deleted     core.ID          `cbor:"9,keyasint,omitzero"`  // the first deletion; an account is never undeleted
+	Deleted     engine.ID        `cbor:"9,keyasint,omitzero"`  // the first deletion; an account is never undeleted
 
-	Avatar *register[core.StoredFile] `cbor:"10,keyasint,omitempty"`
+	Avatar *register[engine.StoredFile] `cbor:"10,keyasint,omitempty"`
 }
 
 func (r *userRecord) exists() bool { return !r.Created.IsZero() }
@@ -28,7 +28,7 @@ func (r *userRecord) exists() bool { return !r.Created.IsZero() }
 func (r *userRecord) deleted() bool { return !r.Deleted.IsZero() }
 
 // claim returns the account's claim to a name. A deleted account gives its username up.
-func (r *userRecord) claim(id core.ID) claim {
+func (r *userRecord) claim(id engine.ID) claim {
 	switch {
 	case !r.exists():
 		return claim{}
@@ -40,13 +40,13 @@ func (r *userRecord) claim(id core.ID) claim {
 	return claim{r.Username.Value, r.Username.Version}
 }
 
-func deletedName(id core.ID) string { return "deleted-" + strings.ToLower(id.String()) }
+func deletedName(id engine.ID) string { return "deleted-" + strings.ToLower(id.String()) }
 
 func (r *userRecord) admin() bool { return r.exists() && r.Admin.Value && !r.deleted() }
 
 func (r *userRecord) disabledAdmin() bool { return r.admin() && r.Disabled.get() }
 
-func readUserRecord(g getter, id core.ID) (*userRecord, error) {
+func readUserRecord(g getter, id engine.ID) (*userRecord, error) {
 	r := new(userRecord)
 	v, err := g.get(idKey(kindUser, id))
 	if err != nil || v == nil {
@@ -55,20 +55,20 @@ func readUserRecord(g getter, id core.ID) (*userRecord, error) {
 	return r, decodeRecord(v, r)
 }
 
-func readUser(g getter, id core.ID) (core.User, error) {
+func readUser(g getter, id engine.ID) (engine.User, error) {
 	r, err := readUserRecord(g, id)
 	if err != nil {
-		return core.User{}, err
+		return engine.User{}, err
 	}
 	if !r.exists() {
-		return core.User{}, core.ErrNotFound
+		return engine.User{}, engine.ErrNotFound
 	}
 	role, _, err := r.access(g, id)
 	if err != nil {
-		return core.User{}, err
+		return engine.User{}, err
 	}
 	name, err := shownName(g, spaceUser, r.claim(id).name, id)
-	u := core.User{ID: id, Username: name, DisplayName: r.DisplayName.Value, Role: role, Bot: r.Bot.Value, Avatar: core.AvatarURL("users", id, r.avatar().Hash)}
+	u := engine.User{ID: id, Username: name, DisplayName: r.DisplayName.Value, Role: role, Bot: r.Bot.Value, Avatar: engine.AvatarURL("users", id, r.avatar().Hash)}
 	if r.deleted() {
 		u.DisplayName = ""
 	}
@@ -76,36 +76,36 @@ func readUser(g getter, id core.ID) (core.User, error) {
 }
 
 // User implements engine.Reader.
-func (s *Store) User(id core.ID) (core.User, error) {
-	a := core.About(core.AboutUser, id, core.ID{})
-	return cached(s.cache, a, a, a, 128, func() (core.User, error) { return s.readShownUser(s, id) })
+func (s *Store) User(id engine.ID) (engine.User, error) {
+	a := engine.About(engine.AboutUser, id, engine.ID{})
+	return cached(s.cache, a, a, a, 128, func() (engine.User, error) { return s.readShownUser(s, id) })
 }
 
 // User implements engine.Reader.
-func (t *Tx) User(id core.ID) (core.User, error) {
-	if t.unchanged(core.About(core.AboutUser, id, core.ID{})) {
+func (t *Tx) User(id engine.ID) (engine.User, error) {
+	if t.unchanged(engine.About(engine.AboutUser, id, engine.ID{})) {
 		return t.s.User(id)
 	}
 	return t.s.readShownUser(t, id)
 }
 
 // UserNamed implements engine.Reader.
-func (s *Store) UserNamed(name string) (core.ID, error) { return s.named(spaceUser, name) }
+func (s *Store) UserNamed(name string) (engine.ID, error) { return s.named(spaceUser, name) }
 
 // UserNamed implements engine.Reader.
-func (t *Tx) UserNamed(name string) (core.ID, error) { return named(t, spaceUser, name) }
+func (t *Tx) UserNamed(name string) (engine.ID, error) { return named(t, spaceUser, name) }
 
 // credentials is what authentication needs.
 type credentials struct {
 	phc     string
-	changed core.ID
-	core.Standing
+	changed engine.ID
+	engine.Standing
 }
 
-func readCredentials(g getter, id core.ID) (credentials, error) {
+func readCredentials(g getter, id engine.ID) (credentials, error) {
 	r, err := readUserRecord(g, id)
 	if err == nil && !r.exists() {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
 		return credentials{}, err
@@ -118,44 +118,44 @@ func readCredentials(g getter, id core.ID) (credentials, error) {
 	return c, err
 }
 
-func (s *Store) credentials(user core.ID) (credentials, error) {
-	u := core.About(core.AboutUser, user, core.ID{})
-	return cached(s.cache, core.About(aboutCredentials, user, core.ID{}), u, u, 128,
+func (s *Store) credentials(user engine.ID) (credentials, error) {
+	u := engine.About(engine.AboutUser, user, engine.ID{})
+	return cached(s.cache, engine.About(aboutCredentials, user, engine.ID{}), u, u, 128,
 		func() (credentials, error) { return readCredentials(s, user) })
 }
 
-func (t *Tx) credentials(user core.ID) (credentials, error) {
-	if t.unchanged(core.About(core.AboutUser, user, core.ID{})) {
+func (t *Tx) credentials(user engine.ID) (credentials, error) {
+	if t.unchanged(engine.About(engine.AboutUser, user, engine.ID{})) {
 		return t.s.credentials(user)
 	}
 	return readCredentials(t, user)
 }
 
 // Credentials implements engine.Secrets.
-func (s *Store) Credentials(user core.ID) (phc string, changed core.ID, err error) {
+func (s *Store) Credentials(user engine.ID) (phc string, changed engine.ID, err error) {
 	c, err := s.credentials(user)
 	return c.phc, c.changed, err
 }
 
 // Credentials implements engine.Secrets.
-func (t *Tx) Credentials(user core.ID) (phc string, changed core.ID, err error) {
+func (t *Tx) Credentials(user engine.ID) (phc string, changed engine.ID, err error) {
 	c, err := t.credentials(user)
 	return c.phc, c.changed, err
 }
 
 // Standing implements engine.Secrets.
-func (s *Store) Standing(user core.ID) (core.Standing, error) {
+func (s *Store) Standing(user engine.ID) (engine.Standing, error) {
 	c, err := s.credentials(user)
 	return c.Standing, err
 }
 
 // Standing implements engine.Secrets.
-func (t *Tx) Standing(user core.ID) (core.Standing, error) {
+func (t *Tx) Standing(user engine.ID) (engine.Standing, error) {
 	c, err := t.credentials(user)
 	return c.Standing, err
 }
 
-func (t *Tx) createUser(e *core.Event, p *core.UserCreated) error {
+func (t *Tx) createUser(e *engine.Event, p *engine.UserCreated) error {
 	t.createsUsers = true
 	if !p.Invite.IsZero() {
 		t.note(t.set(idKey(kindInvite, p.Invite), []byte{}))
@@ -171,10 +171,10 @@ func (t *Tx) createUser(e *core.Event, p *core.UserCreated) error {
 	})
 }
 
-func (t *Tx) updateUser(e *core.Event, p *core.UserUpdated) error {
+func (t *Tx) updateUser(e *engine.Event, p *engine.UserUpdated) error {
 	id := e.ID()
 	if p.Password != nil {
-		if err := t.dropSignIns(e.User, func(s core.SignIn) bool { return s.ID.Compare(id) < 0 }); err != nil {
+		if err := t.dropSignIns(e.User, func(s engine.SignIn) bool { return s.ID.Compare(id) < 0 }); err != nil {
 			return err
 		}
 	}
@@ -189,15 +189,15 @@ func (t *Tx) updateUser(e *core.Event, p *core.UserUpdated) error {
 	})
 }
 
-func (t *Tx) setAccount(e *core.Event, p *core.AccountSet) error {
+func (t *Tx) setAccount(e *engine.Event, p *engine.AccountSet) error {
 	if p.Deleted {
-		if err := t.dropSignIns(e.User, func(core.SignIn) bool { return true }); err != nil {
+		if err := t.dropSignIns(e.User, func(engine.SignIn) bool { return true }); err != nil {
 			return err
 		}
 		if err := t.subjectChanges(e.User, ""); err != nil {
 			return err
 		}
-		if err := t.deleteRecords(e.User, core.ID{}); err != nil {
+		if err := t.deleteRecords(e.User, engine.ID{}); err != nil {
 			return err
 		}
 	}
@@ -212,7 +212,7 @@ func (t *Tx) setAccount(e *core.Event, p *core.AccountSet) error {
 }
 
 // changeUser applies an event to a user's record, and updates the indexes.
-func (t *Tx) changeUser(id core.ID, apply func(r *userRecord)) error {
+func (t *Tx) changeUser(id engine.ID, apply func(r *userRecord)) error {
 	r, err := readUserRecord(t, id)
 	if err != nil {
 		return err
@@ -227,9 +227,9 @@ func (t *Tx) changeUser(id core.ID, apply func(r *userRecord)) error {
 	if err := t.set(idKey(kindUser, id), b); err != nil {
 		return err
 	}
-	t.invalidate(core.About(core.AboutUser, id, core.ID{}))
+	t.invalidate(engine.About(engine.AboutUser, id, engine.ID{}))
 	if r.deleted() || r.disabledVersion() != disabledBy {
-		t.invalidate(core.AboutDeletedAccounts)
+		t.invalidate(engine.AboutDeletedAccounts)
 	}
 	if err := t.keepAvatar(id, avatar, r.avatar()); err != nil {
 		return err

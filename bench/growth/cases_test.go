@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // joining fails also when a post is refused.
@@ -155,7 +156,7 @@ func renaming(t *testing.T, rooms int) float64 {
 	n.connect(n.user("ann", "room", rooms), "")
 	return cpu(t, func() {
 		for _, name := range []string{"R2", "D2", "C3", "PO"} {
-			if _, _, _, err := n.UpdateMe(t.Context(), bot, engine.ProfileChange{DisplayName: &name}); err != nil {
+			if _, _, _, err := accounts.UpdateMe(t.Context(), n.Engine, bot, accounts.ProfileChange{DisplayName: &name}); err != nil {
 				t.Fatal(err)
 			}
 		}

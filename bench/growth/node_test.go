@@ -42,7 +42,7 @@ func openWith(t *testing.T, fs vfs.FS, peers *cluster.Config) *node {
 		n.cluster = must(cluster.New(*peers))(t)
 		cfg.Peers = n.cluster
 	}
-	n.Engine = n.Start(cfg).Facade()
+	n.Engine = n.Start(cfg).Engine
 	if peers != nil {
 		n.OnStop(n.cluster.Close)
 		if err := n.cluster.Start(t.Context(), n.Engine); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 )
 
 // purgeRequest is one step of a purge: the messages, and where to continue.
@@ -104,7 +105,7 @@ func (e *adminCommand) purge(in purgeRequest) (done purgeEnd, err error) {
 	progress := newProgress(e.App.ErrWriter)
 	defer progress.End()
 	for {
-		step, _, err := exchange[engine.PurgeStep](ctx, e.node, "POST", collection("purge").naming("user", in.User).naming("room", in.Room), in)
+		step, _, err := exchange[messageadmin.PurgeStep](ctx, e.node, "POST", collection("purge").naming("user", in.User).naming("room", in.Room), in)
 		if errors.Is(err, context.Canceled) {
 			return done, fmt.Errorf("interrupted after %d messages: run the same command again to continue", done.Deleted)
 		}

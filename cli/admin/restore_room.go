@@ -21,7 +21,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
@@ -207,7 +206,7 @@ func roomOfBackup(s *storage.Store, typed string) (id engine.ID, name string, er
 func roomsWithKey(s *storage.Store, key string) (rooms []engine.ID, err error) {
 	all, err := s.Rooms(engine.ID{}, math.MaxInt32)
 	for _, id := range all {
-		record, found, err := core.RoomKeys.Get(s, engine.RecordOwner{Room: id}, "")
+		record, found, err := engine.RoomKeys.Get(s, engine.RecordOwner{Room: id}, "")
 		if err != nil {
 			return nil, err
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 )
 
 func roomRoleCommand() *cli.Command {
@@ -59,7 +59,7 @@ func roomDefaultCommand() *cli.Command {
 // addEveryone adds all accounts to a room, and returns how many were not in it.
 func addEveryone(e *adminCommand, room target) (added int, err error) {
 	for in := map[string]string{}; ; {
-		step, _, err := exchange[engine.AddStep](e.Context.Context, e.node, "POST", room.part("members/all"), in)
+		step, _, err := exchange[roomadmin.AddStep](e.Context.Context, e.node, "POST", room.part("members/all"), in)
 		if added += step.Added; err != nil || step.Next == nil {
 			return added, err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // Config has all settings of klatch serve. Their defaults are in Settings.
@@ -32,7 +33,7 @@ type Config struct {
 	MaxUpload, UserQuota, FilesQuota int64
 	UnpostedQuota                    int64  // bytes of one user's uploads that are not posted; zero is no quota
 	FilesBucket                      string // URL; empty: files are in the data directory
-	UserRate                         engine.Rate
+	UserRate                         ratelimit.Rate
 
 	// Users of another backend, whose JWTs are signed with a secret or with a key of a
 	// JWKS. With neither there are no such users.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 func writeConfig(t *testing.T, text string) (name string) {
@@ -30,7 +31,7 @@ func TestDefaults(t *testing.T) {
 	got.effective = effectiveConfig{}
 	want := Config{
 		Addr: "127.0.0.1:8080", OpsAddr: "127.0.0.1:8081", Data: "./klatch-data", Memory: 256 << 20,
-		Registration: engine.RegistrationOpen, MaxMessage: 16 << 10, MaxUpload: 32 << 20, UnpostedQuota: 1 << 30, UserRate: engine.Rate{PerSecond: 20, Burst: 60},
+		Registration: engine.RegistrationOpen, MaxMessage: 16 << 10, MaxUpload: 32 << 20, UnpostedQuota: 1 << 30, UserRate: ratelimit.Rate{PerSecond: 20, Burst: 60},
 		HeartbeatInterval: 25 * time.Second, HeartbeatTimeout: 20 * time.Second,
 		MaxUserConnections: 100, WriteConcern: engine.DurableOne,
 		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")},
@@ -96,7 +97,7 @@ tls-key: *pem
 		t.Fatal(err)
 	}
 	if c.Addr != ":9000" || c.OpsAddr != "" || c.Memory != 16<<20 || c.MaxMessage != 2<<10 ||
-		c.MaxUserConnections != 5 || c.UserRate != (engine.Rate{}) || !c.Compression || c.TLSKey != "pair.pem" || len(c.TrustedProxies) != 4 {
+		c.MaxUserConnections != 5 || c.UserRate != (ratelimit.Rate{}) || !c.Compression || c.TLSKey != "pair.pem" || len(c.TrustedProxies) != 4 {
 		t.Errorf("read as %+v", c)
 	}
 	for _, text := range []string{"true", "on", "True", `"on"`} {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 var (
@@ -19,25 +19,25 @@ var (
 const burstFactor = 3
 
 // parseRate reads "20/s", "20/s,burst=60" (or "20/s, burst 60"), and "off".
-func parseRate(text string) (engine.Rate, error) {
+func parseRate(text string) (ratelimit.Rate, error) {
 	if text == "off" {
-		return engine.Rate{}, nil
+		return ratelimit.Rate{}, nil
 	}
 	m := rateForm.FindStringSubmatch(text)
 	if m == nil {
-		return engine.Rate{}, fmt.Errorf("%q is not a valid rate: write 20/s, 20/s,burst=60 or off", text)
+		return ratelimit.Rate{}, fmt.Errorf("%q is not a valid rate: write 20/s, 20/s,burst=60 or off", text)
 	}
 	count, err := positive(m[1])
 	if err != nil {
-		return engine.Rate{}, fmt.Errorf("rate %q: %w", text, err)
+		return ratelimit.Rate{}, fmt.Errorf("rate %q: %w", text, err)
 	}
 	burst := burstFactor * count
 	if m[3] != "" {
 		if burst, err = positive(m[3]); err != nil {
-			return engine.Rate{}, fmt.Errorf("burst of %q: %w", text, err)
+			return ratelimit.Rate{}, fmt.Errorf("burst of %q: %w", text, err)
 		}
 	}
-	return engine.Rate{PerSecond: float64(count) / rateUnits[m[2]].Seconds(), Burst: burst}, nil
+	return ratelimit.Rate{PerSecond: float64(count) / rateUnits[m[2]].Seconds(), Burst: burst}, nil
 }
 
 // positive reads a positive number that is too small to overflow in later calculations.

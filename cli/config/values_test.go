@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 func TestParseSize(t *testing.T) {
@@ -27,7 +27,7 @@ func TestParseSize(t *testing.T) {
 }
 
 func TestParseRate(t *testing.T) {
-	for text, want := range map[string]engine.Rate{
+	for text, want := range map[string]ratelimit.Rate{
 		"off":            {},
 		"20/s":           {PerSecond: 20, Burst: 60},
 		"20/s,burst=60":  {PerSecond: 20, Burst: 60},

@@ -31,7 +31,7 @@ func openConsumerNode(t *testing.T, data string, join ...string) *consumerNode {
 	fixture := enginetest.New(t, data, storage.Options{})
 	member, err := cluster.New(cluster.Config{Store: fixture.Storage, Bind: "127.0.0.1:0", Join: join, Format: fixture.Storage.Format, NewestFormat: storage.NewestFormat})
 	mustSucceed(t, err)
-	n := &consumerNode{Engine: fixture.Start(engine.Config{Peers: member}).Facade(), t: t, close: fixture.Stop}
+	n := &consumerNode{Engine: fixture.Start(engine.Config{Peers: member}).Engine, t: t, close: fixture.Stop}
 	fixture.OnStop(func() error {
 		n.Drain()
 		return errors.Join(member.Flush(context.Background()), member.Close())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // admission limits the real-time connections of the node and of one address, for all
@@ -87,5 +88,5 @@ func (a *admission) release(address netip.Prefix) {
 // not an address.
 func networkOf(remote string) netip.Prefix {
 	peer, _ := netip.ParseAddrPort(remote) // the zero AddrPort after an error
-	return engine.ClientNetwork(peer.Addr())
+	return ratelimit.ClientNetwork(peer.Addr())
 }

@@ -5,7 +5,6 @@ import (
 	"regexp"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/web"
 )
 
@@ -18,7 +17,7 @@ func servedAssets(e *engine.Engine) fs.FS {
 	assets := web.Assets()
 	page, _ := fs.ReadFile(assets, "index.html") // without it, pages keep looking
 	if match := firstScript.FindSubmatch(page); match != nil {
-		core.Slot[core.PageBuild]((*core.Engine)(e)).Store(new(core.PageBuild(match[1])))
+		engine.Slot[engine.PageBuild](e).Store(new(engine.PageBuild(match[1])))
 	}
 	return assets
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -105,7 +104,7 @@ func (n *node) startBackup(c config.Config, r *continuous.Repository, e *engine.
 		Note: func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
 			defer cancel()
-			_, err := community.NoteScheduledBackup(ctx, (*core.Engine)(e))
+			_, err := community.NoteScheduledBackup(ctx, e)
 			return err
 		},
 	})

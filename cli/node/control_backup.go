@@ -11,7 +11,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/version"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
@@ -33,7 +32,7 @@ func (h *controlHandler) backupDone(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Query().Has("scheduled") {
 		note = community.NoteScheduledBackup
 	}
-	if _, err := note(ctx, (*core.Engine)(h.engine)); err != nil {
+	if _, err := note(ctx, h.engine); err != nil {
 		refuse(w, http.StatusServiceUnavailable, err)
 		return
 	}
@@ -41,7 +40,7 @@ func (h *controlHandler) backupDone(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *controlHandler) forgetBackupSchedule(w http.ResponseWriter, r *http.Request) {
-	if _, err := community.ForgetBackupSchedule(r.Context(), (*core.Engine)(h.engine)); err != nil {
+	if _, err := community.ForgetBackupSchedule(r.Context(), h.engine); err != nil {
 		refuse(w, http.StatusServiceUnavailable, err)
 		return
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/importer"
 )
 
@@ -19,7 +18,7 @@ const importFlushTimeout = 10 * time.Minute
 // importHandler serves the steps of an import from another chat.
 func (h *controlHandler) importHandler() http.HandlerFunc {
 	s := &importer.Server{
-		Engine: (*core.Engine)(h.engine), Store: h.store, Now: h.now, MaxMessage: h.config.MaxMessage, MaxUpload: h.config.MaxUpload,
+		Engine: h.engine, Store: h.store, Now: h.now, MaxMessage: h.config.MaxMessage, MaxUpload: h.config.MaxUpload,
 		Apply: h.apply, Save: h.save, SaveEmoji: h.uploads.Emoji, Flush: func(context.Context) error { return nil },
 	}
 	if h.members != nil {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 )
 
@@ -42,7 +41,7 @@ func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
 	}
 	m := &roomMaker{engine: h.engine, apply: h.apply, known: map[engine.ID]engine.Standing{}}
 	if err = m.store(next); err == nil && !m.room.IsZero() { // a request without events only checks the name
-		_, err = (*core.Engine)(h.engine).Audit(core.WithAudit(context.WithoutCancel(r.Context()), &core.AuditEntry{Action: "restore_room", Room: m.room}))
+		_, err = h.engine.Audit(engine.WithAudit(context.WithoutCancel(r.Context()), &engine.AuditEntry{Action: "restore_room", Room: m.room}))
 	}
 	if err != nil {
 		refuse(w, http.StatusConflict, errors.Join(control.Sentence(err), m.undo()))
@@ -53,13 +52,13 @@ func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
 
 func (h *controlHandler) prepareRoom(w http.ResponseWriter, r *http.Request) {
 	serveRestoreStep(w, r, func(in roomrestore.Saved) (any, error) {
-		return roomrestore.Prepare(r.Context(), (*core.Engine)(h.engine), in)
+		return roomrestore.Prepare(r.Context(), h.engine, in)
 	})
 }
 
 func (h *controlHandler) replaceRoom(w http.ResponseWriter, r *http.Request) {
 	serveRestoreStep(w, r, func(in roomrestore.Replacement) (any, error) {
-		return struct{}{}, roomrestore.Replace(context.WithoutCancel(r.Context()), (*core.Engine)(h.engine), in)
+		return struct{}{}, roomrestore.Replace(context.WithoutCancel(r.Context()), h.engine, in)
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/problems"
@@ -32,7 +32,7 @@ const (
 type diagnosis struct {
 	node     *node
 	config   config.Config // at the start
-	engine   *core.Engine
+	engine   *engine.Engine
 	store    *storage.Store
 	disk     vfs.FS
 	tls      certificates
@@ -52,9 +52,9 @@ type diagnosis struct {
 
 // startDiagnosis needs all parts of the node except its listeners.
 func (n *node) startDiagnosis(c config.Config, tls certificates, meter *loadMeter) {
-	e := (*core.Engine)(n.control.engine)
+	e := n.control.engine
 	d := &diagnosis{node: n, config: c, engine: e, store: n.control.store, disk: config.Disk, tls: tls, meter: meter, started: e.Now()}
-	core.Slot[outgoing.BeforePost](e).Store(n.webhooks.beforePost)
+	engine.Slot[outgoing.BeforePost](e).Store(n.webhooks.beforePost)
 	d.monitor = problems.NewMonitor(e, n.hostName(), d.kinds())
 	if n.members != nil {
 		d.peers = newPeerReports(n, d.monitor, c)
@@ -94,8 +94,8 @@ func (d *diagnosis) kinds() []feature.Problem {
 }
 
 // finding adapts a function for feature.Problem.Find.
-func finding(find func() string) func(*core.Engine, time.Time) string {
-	return func(*core.Engine, time.Time) string { return find() }
+func finding(find func() string) func(*engine.Engine, time.Time) string {
+	return func(*engine.Engine, time.Time) string { return find() }
 }
 
 // describeIf returns the detail of a problem, or "" if there is none.

@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
@@ -91,7 +92,7 @@ func TestRemediesOfOldBackups(t *testing.T) {
 	backupCommand(t, "forget-schedule", "--data", data)
 	x = later(x, 1, continuous) // a continuous backup is a schedule too
 	await(t, "the record of the continuous backup", func() bool {
-		last, _ := x.control.engine.LastBackup()
+		last, _ := community.NewestBackup(x.control.engine)
 		return x.now.Sub(last.At.Std()) < time.Hour
 	})
 	x = later(x, 9, nil)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
@@ -27,7 +27,7 @@ func (d *diagnosis) certificateProblems() []feature.Problem {
 		Name: "certificate_missing", Title: "There is no TLS certificate", Critical: true, After: 45 * time.Second,
 		Consequence: "Browsers cannot connect.",
 		Remedy:      "Each name of `--acme-domain` must lead to this node on port 443. The log has the authority's response. The node asks again every 15 minutes, or when it restarts." + outbound.ProxyAdvice,
-		Find: func(_ *core.Engine, now time.Time) string {
+		Find: func(_ *engine.Engine, now time.Time) string {
 			_, missing := d.tls.inUse(now)
 			return describeIf(len(missing) > 0, "none has been issued for %s", strings.Join(missing, ", "))
 		},
@@ -43,8 +43,8 @@ func renewalOverdue(c *x509.Certificate, now time.Time) bool {
 	return c.NotAfter.Sub(now) < min(14*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/5)
 }
 
-func (d *diagnosis) findCertificate(wrong func(*x509.Certificate, time.Time) bool) func(*core.Engine, time.Time) string {
-	return func(_ *core.Engine, now time.Time) string {
+func (d *diagnosis) findCertificate(wrong func(*x509.Certificate, time.Time) bool) func(*engine.Engine, time.Time) string {
+	return func(_ *engine.Engine, now time.Time) string {
 		leaves, _ := d.tls.inUse(now)
 		for _, c := range leaves {
 			if wrong(c, now) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cluster"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -85,7 +85,7 @@ func (d *diagnosis) findMissingMembers() string {
 		}
 		return describeIf(!m.Reachable(), "is out of reach (%s)", cmp.Or(m.Problem, string(m.State)))
 	})
-	if !core.IsMajority(reached, members) && d.node.members.gossip != nil {
+	if !engine.IsMajority(reached, members) && d.node.members.gossip != nil {
 		missing = fmt.Sprintf("%d of %d members are no majority: %s", reached, members, missing)
 	}
 	if missing != "" || !d.engine.Alone() {

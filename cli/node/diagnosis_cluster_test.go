@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
@@ -31,7 +31,7 @@ func TestProblemsOfAPeer(t *testing.T) {
 	a.lacks()
 	b.lacks()
 	a.must("PUT", "/admin/problems/subscription", object{"subscribed": true})
-	alerts := "/rooms/" + core.DerivedID(rooms.Alerts, a.must("GET", "/me", nil).text("id")).String() + "/messages"
+	alerts := "/rooms/" + engine.DerivedID(rooms.Alerts, a.must("GET", "/me", nil).text("id")).String() + "/messages"
 	toldOnce := func(what string) {
 		t.Helper()
 		await(t, what, func() bool {

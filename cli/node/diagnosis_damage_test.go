@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -156,7 +156,7 @@ func TestOneFlippedBitOnASingleNode(t *testing.T) {
 		return strings.Contains(p.Detail, "in the room #tea")
 	})
 	x.must("POST", "/rooms/tea/messages", object{"body": "before the erasure"})
-	if _, err := x.diagnosis.store.Erase(t.Context(), core.MakeID(core.NewClock(time.Now).Next(), 1), nil); err == nil {
+	if _, err := x.diagnosis.store.Erase(t.Context(), engine.MakeID(engine.NewClock(time.Now).Next(), 1), nil); err == nil {
 		t.Error("the erasure does not meet the damage")
 	}
 	wantPlainDamage(t, "repair the store with klatch admin check --rebuild", data, "compact")

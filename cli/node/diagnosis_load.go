@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 // loadWindow is the time whose counters the problems of load judge. With loadAfter and the time between two
@@ -40,7 +40,7 @@ func (d *diagnosis) loadProblems() []feature.Problem {
 		Name: "descriptors_low", Title: "File descriptors are running out", After: loadAfter,
 		Consequence: "Without them the node accepts no connections, and cannot open files.",
 		Remedy:      "Raise `LimitNOFILE=` in the systemd unit, or `ulimit -n`, and restart the node.",
-		Find: func(_ *core.Engine, now time.Time) string {
+		Find: func(_ *engine.Engine, now time.Time) string {
 			limit, err := descriptorLimit()
 			open := d.descriptors.read(now, limit)
 			return describeIf(err == nil && float64(open) > .85*float64(limit), "%d of %d are open", open, limit)
@@ -90,7 +90,7 @@ func (d *diagnosis) findSlowPosts() string {
 }
 
 // describeSlow reports if a share of the values is above a bound of their histogram. One or two never are a problem.
-func describeSlow(what string, times engine.Distribution, bound time.Duration, share float64) string {
+func describeSlow(what string, times histogram.Distribution, bound time.Duration, share float64) string {
 	slow := times.Count
 	for i, b := range times.Bounds {
 		if b <= bound.Seconds() {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
@@ -20,7 +20,7 @@ func (d *diagnosis) providerProblems() []feature.Problem {
 		Name: "provider_failing", Title: "The identity provider cannot be used", Critical: true,
 		Consequence: "Nobody can sign in through it.",
 		Remedy:      "Check the provider, `--oidc-issuer`, and whether `--oidc-client-secret` has expired. Restart the node after changing them." + outbound.ProxyAdvice,
-		Find: func(_ *core.Engine, now time.Time) string {
+		Find: func(_ *engine.Engine, now time.Time) string {
 			p, ok := d.node.provider.(*identityProvider)
 			if !ok || d.provider == nil {
 				return ""

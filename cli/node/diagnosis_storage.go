@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
@@ -74,7 +74,7 @@ func causeText(err error) string {
 	if err == nil {
 		return ""
 	}
-	return core.AsError(err).Message
+	return engine.AsError(err).Message
 }
 
 // findRefusedWrites leaves a failed disk and a damaged store to their own problems, which have other remedies.
@@ -107,7 +107,7 @@ func (d *diagnosis) findFailingBackup() string {
 	return describeIf(s.MissingFiles > 0, "the node cannot read %d files: run klatch admin check", s.MissingFiles)
 }
 
-func (d *diagnosis) findLateBackup(_ *core.Engine, now time.Time) string {
+func (d *diagnosis) findLateBackup(_ *engine.Engine, now time.Time) string {
 	if d.node.backup == nil {
 		return ""
 	}
@@ -123,7 +123,7 @@ func (d *diagnosis) findUnencryptedBackup() string {
 
 // findOldBackup says nothing about single backups: the operator may use snapshots of the volume. A continuous
 // backup records none while nobody writes.
-func (d *diagnosis) findOldBackup(e *core.Engine, now time.Time) string {
+func (d *diagnosis) findOldBackup(e *engine.Engine, now time.Time) string {
 	if d.node.backup != nil || d.peers != nil && d.peers.mayBackUp() {
 		return ""
 	}

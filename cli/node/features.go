@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/calls"
@@ -28,7 +28,7 @@ import (
 )
 
 // startFeatures turns flags into the settings of the features, and starts them.
-func (n *node) startFeatures(c config.Config, e *core.Engine, store *storage.Store, uploads *files.Store) error {
+func (n *node) startFeatures(c config.Config, e *engine.Engine, store *storage.Store, uploads *files.Store) error {
 	settings := feature.Settings{
 		n.erasureSettings(c, store, uploads, e.Config().Now),
 		renewal.Config{Off: !c.SessionRenewal},
@@ -78,11 +78,11 @@ func scaleImage(ctx context.Context, image []byte, side int) ([]byte, error) {
 }
 
 // featureMetrics returns the collectors of the features, which have started.
-func (n *node) featureMetrics(e *core.Engine) []prometheus.Collector {
+func (n *node) featureMetrics(e *engine.Engine) []prometheus.Collector {
 	return []prometheus.Collector{
 		&collector[webhookStats]{n.webhooks.stats(e), webhookMetrics},
-		&collector[push.Stats]{core.Slot[push.Sender](e).Load().Stats, pushMetrics},
-		&collector[email.Stats]{core.Slot[email.Mailer](e).Load().Stats, mailMetrics},
-		&collector[erasure.Stats]{core.Slot[erasure.Service](e).Load().Stats, erasureMetrics},
+		&collector[push.Stats]{engine.Slot[push.Sender](e).Load().Stats, pushMetrics},
+		&collector[email.Stats]{engine.Slot[email.Mailer](e).Load().Stats, mailMetrics},
+		&collector[erasure.Stats]{engine.Slot[erasure.Service](e).Load().Stats, erasureMetrics},
 	}
 }

@@ -103,7 +103,7 @@ func (p *place) start(c placeConfig, others []*place) {
 	}
 	p.cluster, err = cluster.New(config)
 	p.must(err)
-	p.engine = p.fixture.Start(engine.Config{Peers: p.cluster}).Facade()
+	p.engine = p.fixture.Start(engine.Config{Peers: p.cluster}).Engine
 	p.fixture.OnStop(p.cluster.Close)
 	p.must(p.cluster.Start(context.Background(), p.engine))
 	p.sockets = socket.NewServer(socket.Config{ReadLimit: 1 << 20, Logger: silent})

@@ -16,7 +16,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/oidc"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -36,13 +35,13 @@ type identityProvider struct {
 	*oidc.Provider
 	name   string
 	rules  config.OIDCRules
-	engine *core.Engine
+	engine *engine.Engine
 
 	credentials feature.Attempts // whether the provider accepts the client's ID and secret
 }
 
 // openProvider returns nil if there is no provider.
-func (n *node) openProvider(e *core.Engine, c config.OIDC, rules config.OIDCRules, log *slog.Logger) api.IdentityProvider {
+func (n *node) openProvider(e *engine.Engine, c config.OIDC, rules config.OIDCRules, log *slog.Logger) api.IdentityProvider {
 	if c.Issuer == "" {
 		return nil
 	}
@@ -99,12 +98,12 @@ func oidcClaims(list []config.OIDCClaim) (claims []oidc.Claim) {
 func (p *identityProvider) Name() string { return p.name }
 
 // Finish implements api.IdentityProvider.
-func (p *identityProvider) Finish(ctx context.Context, callback, secret string, query url.Values) (engine.ProvidedUser, error) {
+func (p *identityProvider) Finish(ctx context.Context, callback, secret string, query url.Values) (providers.ProvidedUser, error) {
 	return p.ask(ctx, func(ctx context.Context) (oidc.User, error) { return p.Provider.Finish(ctx, callback, secret, query) })
 }
 
 // refresh implements providers.Refresher.Ask.
-func (p *identityProvider) refresh(ctx context.Context, subject, token string) (engine.ProvidedUser, error) {
+func (p *identityProvider) refresh(ctx context.Context, subject, token string) (providers.ProvidedUser, error) {
 	user, err := p.ask(ctx, func(ctx context.Context) (oidc.User, error) { return p.Refresh(ctx, subject, token) })
 	return user, refreshError(err)
 }
@@ -131,10 +130,10 @@ func refreshError(err error) error {
 }
 
 // ask converts the person whom a request returns, with the claims that groups follow.
-func (p *identityProvider) ask(ctx context.Context, request func(context.Context) (oidc.User, error)) (engine.ProvidedUser, error) {
+func (p *identityProvider) ask(ctx context.Context, request func(context.Context) (oidc.User, error)) (providers.ProvidedUser, error) {
 	followed, err := groups.Claims(p.engine)
 	if err != nil {
-		return engine.ProvidedUser{}, err
+		return providers.ProvidedUser{}, err
 	}
 	user, err := p.convert(ctx, followed, request)
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok && (refusal.ErrorCode == "invalid_client" || refusal.ErrorCode == "unauthorized_client") {
@@ -146,28 +145,28 @@ func (p *identityProvider) ask(ctx context.Context, request func(context.Context
 }
 
 // convert makes a request that checks the claims of the settings, and some more.
-func (p *identityProvider) convert(ctx context.Context, more claimcheck.Results, request func(context.Context) (oidc.User, error)) (engine.ProvidedUser, error) {
+func (p *identityProvider) convert(ctx context.Context, more claimcheck.Results, request func(context.Context) (oidc.User, error)) (providers.ProvidedUser, error) {
 	rules, claims := claimRules(p.rules), claimcheck.Results{}
 	maps.Copy(claims, more)
 	for _, key := range append(slices.Concat(rules.Admission...), rules.Admins...) {
 		claims[key] = claimcheck.Unknown
 	}
 	u, err := request(claimcheck.With(ctx, claims))
-	user := engine.ProvidedUser{
+	user := providers.ProvidedUser{
 		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name, VerifiedEmail: u.VerifiedEmail,
 		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly, UncheckedEmail: u.UncheckedEmail,
 	}
 	if u.Admin {
-		user.Role = engine.ProvidedAdmin
+		user.Role = providers.ProvidedAdmin
 	} else if len(p.rules.Admins) > 0 && !u.RoleUnknown {
-		user.Role = engine.ProvidedMember
+		user.Role = providers.ProvidedMember
 	}
 	user = providers.WithRules(providers.WithClaims(user, claims), rules)
 	return providers.WithRefreshToken(user, u.RefreshToken), err
 }
 
 // VerifyLogout implements api.LogoutVerifier.
-func (p *identityProvider) VerifyLogout(ctx context.Context, token string) (engine.ProvidedLogout, error) {
+func (p *identityProvider) VerifyLogout(ctx context.Context, token string) (providers.ProvidedLogout, error) {
 	l, err := p.Provider.VerifyLogout(ctx, token)
-	return engine.ProvidedLogout(l), err
+	return providers.ProvidedLogout(l), err
 }

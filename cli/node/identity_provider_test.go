@@ -22,7 +22,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 
 	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -137,7 +137,7 @@ type providedStaff struct {
 	*enginetest.Team
 	provider  *habitProvider
 	refresher providers.Refresher
-	people    []*core.Identity
+	people    []*engine.Identity
 }
 
 func newProvidedStaff(t *testing.T, size int, change ...func(*config.OIDCRules)) *providedStaff {
@@ -150,7 +150,7 @@ func newProvidedStaff(t *testing.T, size int, change ...func(*config.OIDCRules))
 	client.engine = x.Engine
 	t.Cleanup(func() { client.Close() })
 	x.refresher = providers.Refresher{Issuer: c.OIDC.Issuer, Every: c.OIDCRules.RefreshEvery, Ask: client.refresh}
-	core.Slot[providers.Refresher](x.Engine).Store(&x.refresher)
+	engine.Slot[providers.Refresher](x.Engine).Store(&x.refresher)
 	for i := range size {
 		address, secret, err := client.Start(t.Context(), "")
 		x.Must(err)

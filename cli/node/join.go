@@ -6,6 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/invites"
 )
 
 // begin joins the cluster, and makes an invite for the first administrator if there is none.
@@ -19,7 +20,7 @@ func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (er
 		return nil // perhaps the others have an administrator: see greeting
 	}
 	if n.members == nil || n.ready(ctx) {
-		n.setup, err = e.SetupInvite()
+		n.setup, err = invites.SetupInvite(e)
 	}
 	return err
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/jsonid"
 )
 
@@ -76,11 +76,11 @@ func (c rawClaims) subject(claim string) (string, error) {
 	if len(others) > 0 {
 		remedy += ", perhaps " + strings.Join(others, " or ")
 	}
-	return "", core.NoSubjectError(cause + ": " + remedy)
+	return "", engine.NoSubjectError(cause + ": " + remedy)
 }
 
 type accountReader interface {
-	Standing(user core.ID) (core.Standing, error)
+	Standing(user engine.ID) (engine.Standing, error)
 }
 
 // claimWatch warns once if --auth-subject-claim seems to have changed to a claim with other values. It refuses
@@ -97,8 +97,8 @@ func (w *claimWatch) check(subject string, all rawClaims) {
 	if w.warned.Load() {
 		return
 	}
-	_, err := w.accounts.Standing(core.UserOfSubject(subject))
-	if !errors.Is(err, core.ErrNotFound) {
+	_, err := w.accounts.Standing(engine.UserOfSubject(subject))
+	if !errors.Is(err, engine.ErrNotFound) {
 		return
 	}
 	for _, other := range usualIDClaims {
@@ -106,7 +106,7 @@ func (w *claimWatch) check(subject string, all rawClaims) {
 		if id == "" || id == subject {
 			continue
 		}
-		_, err := w.accounts.Standing(core.UserOfSubject(id))
+		_, err := w.accounts.Standing(engine.UserOfSubject(id))
 		if err == nil && !w.warned.Swap(true) {
 			w.log.Warn("a token gets a new account, although another of its claims names an existing one", "claim", w.claim, "other", other,
 				"remedy", "if these are the same person, set --auth-subject-claim to the other claim")

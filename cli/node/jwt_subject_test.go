@@ -10,7 +10,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 func TestSubjectClaim(t *testing.T) {
@@ -82,13 +82,13 @@ func TestChangeOfSubjectClaim(t *testing.T) {
 // knownSubjects have accounts.
 type knownSubjects []string
 
-func (k knownSubjects) Standing(user core.ID) (core.Standing, error) {
+func (k knownSubjects) Standing(user engine.ID) (engine.Standing, error) {
 	for _, subject := range k {
-		if core.UserOfSubject(subject) == user {
-			return core.Standing{}, nil
+		if engine.UserOfSubject(subject) == user {
+			return engine.Standing{}, nil
 		}
 	}
-	return core.Standing{}, core.ErrNotFound
+	return engine.Standing{}, engine.ErrNotFound
 }
 
 func TestWarningOfAClaimWithOtherValues(t *testing.T) {

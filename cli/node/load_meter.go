@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/realtime"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 const costliestShown = 5
@@ -34,7 +35,7 @@ type loadSample struct {
 
 	elapsed, cpu              time.Duration
 	machineIdle, machineTotal uint64 // ticks
-	posts, reads, syncs       engine.Distribution
+	posts, reads, syncs       histogram.Distribution
 	failed, turnedAway        uint64
 	limits                    [len(limitNames)]uint64 // refusals by each
 	caches                    []api.CacheStats
@@ -149,6 +150,6 @@ func (m *loadMeter) lastMinute(now time.Time) *api.RecentStats {
 	return r
 }
 
-func latencyStats(d engine.Distribution) api.LatencyStats {
+func latencyStats(d histogram.Distribution) api.LatencyStats {
 	return api.LatencyStats{Count: d.Count, Mean: d.Sum / float64(max(d.Count, 1)), P50: d.Quantile(.5), P99: d.Quantile(.99)}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/realtime"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -112,8 +113,8 @@ func newMetric[S any](name, help string, labels []string, kind prometheus.ValueT
 		}}
 }
 
-// histogram is a metric with buckets.
-func histogram[S any](name, help string, read func(S) engine.Distribution) metric[S] {
+// histogramMetric is a metric with buckets.
+func histogramMetric[S any](name, help string, read func(S) histogram.Distribution) metric[S] {
 	return metric[S]{prometheus.NewDesc("klatch_"+name, help, nil, nil),
 		func(s S, desc *prometheus.Desc, out chan<- prometheus.Metric) {
 			d := read(s)

@@ -6,6 +6,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/realtime"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 var engineMetrics = []metric[engine.Stats]{
@@ -21,16 +22,16 @@ var engineMetrics = []metric[engine.Stats]{
 		func(s engine.Stats) float64 { return float64(s.Batches) }),
 	counter("commit_events", "Events committed, including those of other nodes.",
 		func(s engine.Stats) float64 { return float64(s.Events) }),
-	histogram("commit_seconds", "Time to commit a batch of writes, including its sync.",
-		func(s engine.Stats) engine.Distribution { return s.Commits }),
-	histogram("commit_group_events", "Events that shared one sync.",
-		func(s engine.Stats) engine.Distribution { return s.Groups }),
+	histogramMetric("commit_seconds", "Time to commit a batch of writes, including its sync.",
+		func(s engine.Stats) histogram.Distribution { return s.Commits }),
+	histogramMetric("commit_group_events", "Events that shared one sync.",
+		func(s engine.Stats) histogram.Distribution { return s.Groups }),
 	counter("commit_failed_writes", "Writes that failed because the store refused their batch.",
 		func(s engine.Stats) float64 { return float64(s.FailedWrites) }),
 	counter("deliveries", "Frames handed to sessions.",
 		func(s engine.Stats) float64 { return float64(s.Deliveries) }),
-	histogram("delivery_seconds", "Time from the sync of a batch to the write of its frame on a WebSocket of klatch's own protocol. One delivery of each batch is measured.",
-		func(s engine.Stats) engine.Distribution { return s.DeliveryTime }),
+	histogramMetric("delivery_seconds", "Time from the sync of a batch to the write of its frame on a WebSocket of klatch's own protocol. One delivery of each batch is measured.",
+		func(s engine.Stats) histogram.Distribution { return s.DeliveryTime }),
 	counter("resumed_sessions", "Sessions resumed from their cursor.",
 		func(s engine.Stats) float64 { return float64(s.Resumed) }),
 	counter("reset_sessions", "Sessions that were reset because their cursor was too old.",

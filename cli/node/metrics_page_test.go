@@ -125,7 +125,7 @@ func idleStats(t *testing.T) realtime.Stats {
 	defer n.Stop()
 	sockets := socket.NewServer(socket.Config{Logger: silent})
 	n.OnStop(func() error { return sockets.Close(t.Context()) })
-	return realtime.New(realtime.Config{Engine: n.Facade(), Sockets: sockets}).Stats()
+	return realtime.New(realtime.Config{Engine: n.Engine, Sockets: sockets}).Stats()
 }
 
 var updateDocs = flag.Bool("docs.update", false, "write the generated page of docs (make docs)")

@@ -11,7 +11,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	histograms "github.com/klatch-chat/klatch/internal/lib/histogram"
 )
@@ -22,7 +21,7 @@ type requestMetrics struct {
 	seconds *prometheus.HistogramVec
 	bytes   prometheus.Counter
 	kinds   sync.Map // requestKind -> *requestCounter
-	reads   *engine.Histogram
+	reads   *histograms.Histogram
 }
 
 // requestCounter counts one kind of request.

@@ -3,7 +3,7 @@ package node
 import (
 	"strconv"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -22,8 +22,8 @@ var storageMetrics = []metric[storage.Metrics]{
 		func(m storage.Metrics) float64 { return float64(m.LogBytes) }),
 	counter("storage_wal_written_bytes", "Bytes written to the write-ahead log.",
 		func(m storage.Metrics) float64 { return float64(m.LogWritten) }),
-	histogram("storage_sync_seconds", "Duration of syncs of the write-ahead log; each commit waits for one.",
-		func(m storage.Metrics) engine.Distribution { return syncs(m.Syncs) }),
+	histogramMetric("storage_sync_seconds", "Duration of syncs of the write-ahead log; each commit waits for one.",
+		func(m storage.Metrics) histogram.Distribution { return syncs(m.Syncs) }),
 	gauge("storage_tombstones", "Approximate number of deletions that compactions have not removed yet.",
 		func(m storage.Metrics) float64 { return float64(m.Tombstones) }),
 	gauge("storage_iterators", "Open iterators of tables.",
@@ -103,9 +103,9 @@ func levelSeries(read func(storage.Level) float64) func(storage.Metrics, series)
 
 // syncs makes the store's histogram, whose counts are cumulative and whose last
 // bound is without end, one of the engine's.
-func syncs(l storage.Latency) engine.Distribution {
+func syncs(l storage.Latency) histogram.Distribution {
 	last := len(storage.LatencyBounds) - 1
-	d := engine.Distribution{Count: l.Count, Sum: l.Sum.Seconds()}
+	d := histogram.Distribution{Count: l.Count, Sum: l.Sum.Seconds()}
 	below := uint64(0)
 	for i, bound := range storage.LatencyBounds[:last] {
 		d.Bounds = append(d.Bounds, bound.Seconds())

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -27,7 +27,7 @@ type ending struct {
 }
 
 func (h *observedHistory) endings() []ending {
-	anywhere := func() *core.Engine { return (*core.Engine)(h.engine(h.anyNode())) }
+	anywhere := func() *engine.Engine { return h.engine(h.anyNode()) }
 	admin := func(method, path string, bodies ...any) func(*observedUser) {
 		return func(u *observedUser) {
 			for _, body := range bodies {
@@ -72,7 +72,7 @@ func (h *observedHistory) endings() []ending {
 
 // admit creates the user of an ending, with every way out.
 func (h *observedHistory) admit(of ending, rooms ...*observedRoom) *observedUser {
-	u, e := &observedUser{name: of.name}, (*core.Engine)(h.engine(0))
+	u, e := &observedUser{name: of.name}, h.engine(0)
 	var refused error
 	if login := (object{"username": u.name, "password": "correct horse"}); of.provided {
 		u.token, _, refused = providers.SignInProvided(h.t.Context(), e, providers.ProvidedUser{Issuer: observedIssuer, Subject: u.name, Username: u.name, Session: u.name}, "")
@@ -81,11 +81,11 @@ func (h *observedHistory) admit(of ending, rooms ...*observedRoom) *observedUser
 		u.token = h.must(h.admin, "POST", "/login", login).text("token")
 	}
 	u.id = h.must(u, "GET", "/me", nil).text("id")
-	id, _ := core.ParseID(u.id)
-	_, err := e.Write(h.t.Context(), func(b *core.Batch) error {
+	id, _ := engine.ParseID(u.id)
+	_, err := e.Write(h.t.Context(), func(b *engine.Batch) error {
 		return email.Set(b, id, email.Address{Address: u.name + "@example.org", Verified: 1})
 	})
-	if err := core.FirstError(refused, err); err != nil {
+	if err := engine.FirstError(refused, err); err != nil {
 		h.t.Fatal(err)
 	}
 	u.device = h.push.Subscribe(h.pushKey)
@@ -106,7 +106,7 @@ func (h *observedHistory) reach(r *observedRoom, users []*observedUser) (ways []
 	h.converge()
 	h.awaitSenders()
 	sweep := func() bool {
-		if err := digest.Sweep(h.t.Context(), (*core.Engine)(h.engine(0)), h.mail.Mailer, func() bool { return true }); err != nil {
+		if err := digest.Sweep(h.t.Context(), h.engine(0), h.mail.Mailer, func() bool { return true }); err != nil {
 			h.t.Fatal(err)
 		}
 		for _, m := range h.mail.Take() {

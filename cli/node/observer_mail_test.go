@@ -3,7 +3,7 @@ package node
 import (
 	"regexp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
@@ -12,13 +12,13 @@ var digestEntry = regexp.MustCompile(`.*\n> .*\n.*/#/room/\w+/(\w+)`)
 
 // judgeDigests gives the readers an address for one sweep, and judges each entry of their digests.
 func (h *observedHistory) judgeDigests() {
-	e := (*core.Engine)(h.engine(0))
+	e := h.engine(0)
 	for _, u := range h.readers() {
-		id, _ := core.ParseID(u.id)
-		_, err := e.Write(h.t.Context(), func(b *core.Batch) error {
+		id, _ := engine.ParseID(u.id)
+		_, err := e.Write(h.t.Context(), func(b *engine.Batch) error {
 			return email.Set(b, id, email.Address{Address: u.name + "@example.org", Verified: 1})
 		})
-		if err = core.FirstError(err, digest.Sweep(h.t.Context(), e, h.mail.Mailer, func() bool { return true })); err != nil {
+		if err = engine.FirstError(err, digest.Sweep(h.t.Context(), e, h.mail.Mailer, func() bool { return true })); err != nil {
 			h.t.Fatal(err)
 		}
 		for _, m := range h.mail.Take() {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
@@ -38,8 +38,8 @@ var observedReads = withDeclaredReads(map[string][]string{
 	"getOutgoingWebhook":      {"/admin/outgoing-webhooks/{webhook}"},
 	"listFailedWebhookEvents": {"/admin/outgoing-webhooks/{webhook}/failed"},
 	"adminListMessages":       {"/admin/messages?room={room}", "/admin/messages?user={user}"},
-	"adminListGroupMembers":   {"/admin/groups/" + core.DerivedID("group", observedGroup).String() + "/members"},
-	"getGroup":                {"/groups/" + core.DerivedID("group", observedGroup).String()},
+	"adminListGroupMembers":   {"/admin/groups/" + engine.DerivedID("group", observedGroup).String() + "/members"},
+	"getGroup":                {"/groups/" + engine.DerivedID("group", observedGroup).String()},
 	"listJoinedGroups":        {"/groups/joined?user={user}"},
 	"adminSearch":             {"/admin/search?q={word}"},
 	"adminListRooms":          {"/admin/rooms?limit=200"},

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -17,7 +17,7 @@ var anyID = regexp.MustCompile(`\b[0-7][0-9A-Z]{25}\b`)
 func (s *observedSite) checkDeclarations() {
 	store, types, reported := s.nodes[0].control.store, features.Records(), map[string]bool{}
 	kindOf := func(text string) lifecycle.Kind {
-		id, _ := core.ParseID(text)
+		id, _ := engine.ParseID(text)
 		switch isRoom, _ := store.RoomExists(id); {
 		case isRoom:
 			return lifecycle.Room
@@ -28,7 +28,7 @@ func (s *observedSite) checkDeclarations() {
 		}
 		return 0
 	}
-	err := store.EachRecord(s.t.Context(), core.ID{}, "", func(name string) bool { return !reported[name] }, func(_ core.ID, r *core.RecordSet) error {
+	err := store.EachRecord(s.t.Context(), engine.ID{}, "", func(name string) bool { return !reported[name] }, func(_ engine.ID, r *engine.RecordSet) error {
 		t := types.Find(r.Type)
 		if t == nil {
 			return fmt.Errorf("no feature declares the records %s", r.Type)

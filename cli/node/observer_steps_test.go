@@ -13,7 +13,6 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -126,9 +125,9 @@ func (h *observedHistory) write(u *observedUser, method, path string, body any, 
 
 func (h *observedHistory) endRevokedStreams() {
 	for _, m := range h.posts {
-		if id, err := core.ParseID(m.id); err == nil && m.open {
+		if id, err := engine.ParseID(m.id); err == nil && m.open {
 			for i := range h.nodes {
-				enginetest.EndRevokedStreams(h.t, (*core.Engine)(h.engine(i)), id)
+				enginetest.EndRevokedStreams(h.t, h.engine(i), id)
 			}
 			h.converge()
 		}

@@ -18,7 +18,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -173,7 +172,7 @@ func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
 	s.admin.id = s.must(s.admin, "GET", "/me", nil).text("id")
 	s.pushKey = s.must(s.admin, "POST", "/push/key", nil).text("public_key")
 	s.enableLinkPreviews()
-	s.mail = enginetest.OpenMailbox(t, (*core.Engine)(s.engine(0)))
+	s.mail = enginetest.OpenMailbox(t, s.engine(0))
 	events := []string{"message", "reaction", "member", "room", "notification", "data", "report"}
 	s.webhook = s.must(s.admin, "POST", "/admin/outgoing-webhooks", object{"url": server.URL + publicHook, "events": events, "concurrency": 1}).text("id")
 	body, _ := json.Marshal(object{"url": server.URL + privateHook, "events": events, "private": true, "direct": true})
@@ -209,7 +208,7 @@ func (s *observedSite) awaitSenders() {
 	await(s.t, "an end of webhooks and pushes", func() bool {
 		idle := 0
 		for i, n := range s.nodes {
-			for _, c := range engineStats((*core.Engine)(s.engine(i)))().Consumers {
+			for _, c := range engineStats(s.engine(i))().Consumers {
 				if c.Owner && c.Lag > 0 {
 					return false
 				}
@@ -217,7 +216,7 @@ func (s *observedSite) awaitSenders() {
 					idle++
 				}
 			}
-			if core.Slot[push.Sender]((*core.Engine)(n.control.engine)).Load().Stats().Waiting > 0 {
+			if engine.Slot[push.Sender](n.control.engine).Load().Stats().Waiting > 0 {
 				return false
 			}
 		}

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // In a crowded history the first two rooms have 249 silent members, so they are large while at least two
@@ -18,15 +18,15 @@ import (
 
 // addCrowd adds silent members to a room.
 func addCrowd(t *testing.T, n *node, room string) {
-	id, _ := core.ParseID(room)
-	_, err := (*core.Engine)(n.control.engine).Write(t.Context(), func(b *core.Batch) (err error) {
-		for i := 0; err == nil && i < core.PresenceLimit-1; i++ {
+	id, _ := engine.ParseID(room)
+	_, err := n.control.engine.Write(t.Context(), func(b *engine.Batch) (err error) {
+		for i := 0; err == nil && i < engine.PresenceLimit-1; i++ {
 			name := fmt.Sprint("silent-", i)
-			user := core.DerivedID("crowd", name)
+			user := engine.DerivedID("crowd", name)
 			if _, missing := b.Store().User(user); missing != nil {
-				err = b.Append(&core.Event{Kind: core.KindUserCreated, User: user, Payload: &core.UserCreated{Username: name, Bot: true}})
+				err = b.Append(&engine.Event{Kind: engine.KindUserCreated, User: user, Payload: &engine.UserCreated{Username: name, Bot: true}})
 			}
-			err = core.FirstError(err, b.SetRole(id, user, core.RoleMember, user))
+			err = engine.FirstError(err, b.SetRole(id, user, engine.RoleMember, user))
 		}
 		return err
 	})
@@ -174,7 +174,7 @@ func TestObserverInAppMode(t *testing.T) {
 		s.check(c.Presence(t.Context(), "online")) // waits for the end of the replay
 		s.do(s.seller, "POST", orderRoom+"/messages", object{"body": "ask @former", "reply_to": parent.text("id")}, 201)
 		_, err = c.Ping(t.Context())
-		s.check(core.FirstError(err, c.Close()))
+		s.check(engine.FirstError(err, c.Close()))
 		for text, want := range map[string]bool{"a question": true, "private status": mode == "off", "later name": mode == "off"} {
 			if strings.Contains(frames.String(), text) != want {
 				t.Errorf("app mode %s: the frames have %q: %v\n%s", mode, text, !want, &frames)

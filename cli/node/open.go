@@ -16,9 +16,9 @@ import (
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/problems"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -81,8 +81,8 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.startBackup(c, backups, e, store)
-	n.provider = n.openProvider((*core.Engine)(e), c.OIDC, c.OIDCRules, n.log)
-	if err := n.startFeatures(c, (*core.Engine)(e), store, uploads); err != nil {
+	n.provider = n.openProvider(e, c.OIDC, c.OIDCRules, n.log)
+	if err := n.startFeatures(c, e, store, uploads); err != nil {
 		return err
 	}
 	admission := newAdmission(c)
@@ -96,7 +96,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.drain = drain(e, l, n.members, log)
-	metrics := newMetrics(store, e, engineStats((*core.Engine)(e)), l, func() refusedConnections {
+	metrics := newMetrics(store, e, engineStats(e), l, func() refusedConnections {
 		refused := admission.refusals()
 		refused.user = l.native.Stats().UsersRefused
 		return refused
@@ -128,7 +128,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	n.control.openAdmin(handler.Operator())
 	metrics.MustRegister(&collector[api.Stats]{handler.Stats, responseMetrics}, &collector[files.Stats]{uploads.Stats, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{e.Stats(), handler.Stats()} }, limitMetrics})
-	metrics.MustRegister(n.featureMetrics((*core.Engine)(e))...)
+	metrics.MustRegister(n.featureMetrics(e)...)
 	n.reload.api, n.reload.admission, n.reload.native = handler, admission, l.native
 	n.reload.engine, n.reload.certificate, n.reload.config = e, certificates.file, c
 	if n.handler = handler; !n.embedded() {
@@ -223,7 +223,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	if n.members != nil {
 		n.close = append(n.close, n.members.end)
 	}
-	features.Install((*core.Engine)(e))
+	features.Install(e)
 	if n.control.engine, n.control.members = e, n.members; control != nil {
 		control.start(n.control.handler(), n.log)
 	}
@@ -314,7 +314,7 @@ func apiTuning(c config.Config) api.Tuning {
 	t := api.Tuning{TrustedProxies: c.TrustedProxies, CORSOrigins: c.CORSOrigins, AccessLog: c.AccessLog}
 	if r := c.UserRate; r.PerSecond > 0 { // without --rate-limit there are no limits at all: a benchmark signs in thousands of users from one address
 		t.LoginRate, t.AccountRate, t.StrangerRate = api.DefaultLoginRate, api.DefaultAccountRate, api.DefaultStrangerRate
-		t.ReadRate = engine.Rate{PerSecond: api.ReadsPerWrite * r.PerSecond, Burst: api.ReadsPerWrite * r.Burst}
+		t.ReadRate = ratelimit.Rate{PerSecond: api.ReadsPerWrite * r.PerSecond, Burst: api.ReadsPerWrite * r.Burst}
 	}
 	return t
 }

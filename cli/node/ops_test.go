@@ -12,13 +12,14 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 func TestOps(t *testing.T) {
 	r := prometheus.NewPedanticRegistry()
 	r.MustRegister(buildInfo(version.Info{Version: "v1"}), readiness(func() bool { return true }),
 		&collector[engine.Stats]{func() engine.Stats {
-			commits := engine.NewHistogram(1, 2)
+			commits := histogram.New(1, 2)
 			commits.Observe(0.25)
 			commits.Observe(1.25)
 			return engine.Stats{Sessions: 3, Events: 5, Commits: commits.Read()}

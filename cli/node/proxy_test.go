@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 )
@@ -54,7 +54,7 @@ func TestEveryClientUsesTheProxy(t *testing.T) {
 	}
 	expect("id")
 
-	_ = core.Slot[email.Mailer]((*core.Engine)(x.control.engine)).Load().Send(t.Context(), email.Message{To: "ada@example.org"})
+	_ = engine.Slot[email.Mailer](x.control.engine).Load().Send(t.Context(), email.Message{To: "ada@example.org"})
 	expect("token")
 
 	x.must("POST", "/admin/outgoing-webhooks", object{"url": "https://hook.invalid/"})

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // adminGets are the rows of what administrators read.
@@ -74,7 +75,7 @@ func (w *costWorld) adminUserWrites() []costRow {
 		n.decode(costCall{method: "GET", path: "/admin/users/dave/sessions", token: w.token["root"]}, &list)
 		return costCall{method: "DELETE", path: "/admin/users/dave/sessions/" + list.Items[0].ID.String(), token: w.token["root"], status: http.StatusNoContent}
 	}}
-	revoke.always, revoke.why = engine.SignInLimit, "the user's sign-ins, at most 100"
+	revoke.always, revoke.why = accounts.SignInLimit, "the user's sign-ins, at most 100"
 	move := w.rootCall("adminMoveProvider", http.StatusNoContent, "POST", costPath("/provider/moves"), func(int) any { return costBody{"from": "old", "to": "new"} })
 	return []costRow{
 		move, w.rootCall("adminRemoveProviderMove", http.StatusNoContent, "DELETE", costPath("/provider/moves?from=old"), nil).after(move),

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -164,7 +165,7 @@ func costID(kind byte, i int) engine.ID {
 func costUser(i int) engine.ID { return costID(2, i) }
 
 func (w *costWorld) fillUsers(f *costFill) {
-	for i := range engine.SignInLimit - 1 { // she has one already
+	for i := range accounts.SignInLimit - 1 { // she has one already
 		f.add(engine.KindTokenIssued, engine.ID{}, w.id["ann"], &engine.TokenIssued{Token: costID(5, i), Expires: 1 << 47, Agent: "a browser"})
 	}
 	for i := range w.size.members {

@@ -14,8 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 	"github.com/klatch-chat/klatch/internal/testenv/calltest"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -49,7 +49,7 @@ func (d costDisk) store(t *testing.T) *enginetest.Node {
 type costNode struct {
 	t      *testing.T
 	store  *storage.Store
-	engine *core.Engine
+	engine *engine.Engine
 	doors  api.Handler
 	mail   *enginetest.Mailbox
 	shut   func()
@@ -60,7 +60,7 @@ func (d costDisk) open(t *testing.T) *costNode {
 	c := d.config(t)
 	fixture := d.store(t)
 	n := &costNode{t: t, store: fixture.Storage, shut: fixture.Stop}
-	e := fixture.Start(engineConfig(c, n.store, time.Now, silent)).Facade()
+	e := fixture.Start(engineConfig(c, n.store, time.Now, silent)).Engine
 	n.engine, n.mail = fixture.Engine, enginetest.OpenMailbox(t, fixture.Engine)
 	stopOAuth, err := oauth.Start(n.engine, oauth.Config{})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // costRow is one way to call an operation of the API.
@@ -67,7 +68,7 @@ func (w *costWorld) accounts() []costRow {
 	return []costRow{
 		w.get("getMe", "", "/me"),
 		w.get("getProviderLink", "", "/me/provider"),
-		w.get("listSessions", fmt.Sprint("all ", engine.SignInLimit), "/me/sessions"),
+		w.get("listSessions", fmt.Sprint("all ", accounts.SignInLimit), "/me/sessions"),
 		w.get("listBlocks", "", "/me/blocks"),
 		w.get("getUser", "by id", "/users/"+costUser(17).String()),
 		w.get("findUsers", "by id", "/users?ids="+costUser(17).String()+","+costUser(18).String()),
@@ -298,14 +299,14 @@ func (w *costWorld) accountWrites() []costRow {
 		return costCall{method: "POST", path: "/logout", token: answer.Token, status: http.StatusNoContent}
 	}}
 	in := w.call("login", "", http.StatusOK, "POST", costPath("/login"), func(int) any { return login })
-	in.always, in.why = 2*engine.SignInLimit, "the user's sign-ins, at most 100, twice"
+	in.always, in.why = 2*accounts.SignInLimit, "the user's sign-ins, at most 100, twice"
 	password := costRow{op: "setPassword", ask: func(n *costNode, i int) costCall {
 		var made struct{ Token string }
 		path := "/admin/users/" + costUser(650+i).String() + "/password-link"
 		n.decode(costCall{method: "POST", path: path, token: w.token["root"], status: http.StatusCreated}, &made)
 		return costCall{method: "POST", path: "/password", body: costBody{"token": made.Token, "password": costPassword}, status: http.StatusOK}
 	}}
-	password.always, password.why = 2*engine.SignInLimit, "the user's sign-ins, at most 100, twice"
+	password.always, password.why = 2*accounts.SignInLimit, "the user's sign-ins, at most 100, twice"
 	proof := func(int) any { return costBody{"current_password": costPassword} }
 	invite := w.call("createInvite", "", http.StatusCreated, "POST", costPath("/invites"), nil)
 	return []costRow{
@@ -342,7 +343,7 @@ func (w *costWorld) accountWrites() []costRow {
 
 // costSignIns is a row of an operation that looks for one among the user's sign-ins.
 func costSignIns(r costRow) costRow {
-	r.always, r.why = engine.SignInLimit, "the user's sign-ins, at most 100"
+	r.always, r.why = accounts.SignInLimit, "the user's sign-ins, at most 100"
 	return r
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -47,7 +48,7 @@ func (w *costWorld) fillThreads(f *costFill) {
 		return
 	}
 	bob, dave := w.id["bob"], w.id["dave"]
-	w.direct, _ = engine.DirectRoomID([]engine.ID{bob, dave})
+	w.direct, _ = rooms.DirectRoomID([]engine.ID{bob, dave})
 	members := []engine.MemberRole{{User: bob, Role: engine.RoleMember}, {User: dave, Role: engine.RoleMember}}
 	f.add(engine.KindRoomCreated, w.direct, bob, &engine.RoomCreated{Private: true, Direct: true, Members: members})
 	for range costDirectThreads * w.size.days / costOld {

@@ -10,7 +10,8 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/community"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -33,7 +34,7 @@ type nodeStats struct {
 // latencySample is the state of the histograms at one request.
 type latencySample struct {
 	at                 time.Time
-	commits, delivered engine.Distribution
+	commits, delivered histogram.Distribution
 }
 
 // Recent quantiles cover recentWindow or more, but never more than recentLimit.
@@ -57,8 +58,8 @@ func (f *nodeStats) recent(now latencySample) (commits, delivered *api.Quantiles
 }
 
 // since returns the values that a histogram has counted between two readings.
-func since(before, now engine.Distribution) engine.Distribution {
-	d := engine.Distribution{Bounds: now.Bounds, Counts: slices.Clone(now.Counts), Sum: max(0, now.Sum-before.Sum)}
+func since(before, now histogram.Distribution) histogram.Distribution {
+	d := histogram.Distribution{Bounds: now.Bounds, Counts: slices.Clone(now.Counts), Sum: max(0, now.Sum-before.Sum)}
 	for i := range min(len(before.Counts), len(d.Counts)) {
 		d.Counts[i] -= min(d.Counts[i], before.Counts[i]) // concurrent requests may arrive out of order
 		d.Count += d.Counts[i]
@@ -70,10 +71,10 @@ func (f *nodeStats) read() api.NodeStats {
 	indexed, all := f.store.Indexed()
 	e, m, a := f.engine.Stats(), f.store.Metrics(), f.answers()
 	commits, delivered := f.recent(latencySample{time.Now(), *e.Commits.Fine, *e.DeliveryTime.Fine})
-	backup, _ := f.engine.LastBackup() // a failing disk must not hide the other figures
+	backup, _ := community.NewestBackup(f.engine) // a failing disk must not hide the other figures
 	var lastMinute *api.RecentStats
 	if f.meter != nil {
-		lastMinute = f.meter.lastMinute((*core.Engine)(f.engine).Now())
+		lastMinute = f.meter.lastMinute(f.engine.Now())
 	}
 	return api.NodeStats{
 		RecentCommitTime: commits, RecentDeliveryTime: delivered, LastBackup: backup, Backup: backupStats(f.backup),
@@ -114,7 +115,7 @@ func (f *nodeStats) peers() []api.PeerStats {
 }
 
 // quantilesOf estimates quantiles. It returns nil if nothing was measured.
-func quantilesOf(d engine.Distribution) *api.Quantiles {
+func quantilesOf(d histogram.Distribution) *api.Quantiles {
 	if d.Count == 0 {
 		return nil
 	}

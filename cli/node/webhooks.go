@@ -7,7 +7,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
@@ -52,8 +51,8 @@ func (n *node) beforePost() outgoing.Hook {
 }
 
 // engineStats returns the statistics of an engine, with the events that webhooks have queued.
-func engineStats(e *core.Engine) func() engine.Stats {
-	sender := core.Slot[outgoing.Sender](e).Load()
+func engineStats(e *engine.Engine) func() engine.Stats {
+	sender := engine.Slot[outgoing.Sender](e).Load()
 	return func() engine.Stats {
 		s := e.Stats()
 		s.Consumers = sender.WithQueues(s.Consumers)
@@ -66,8 +65,8 @@ type webhookStats struct {
 	checks outgoing.BeforePostStats
 }
 
-func (w *webhooks) stats(e *core.Engine) func() webhookStats {
-	sender := core.Slot[outgoing.Sender](e).Load()
+func (w *webhooks) stats(e *engine.Engine) func() webhookStats {
+	sender := engine.Slot[outgoing.Sender](e).Load()
 	return func() webhookStats {
 		s := webhookStats{events: sender.Stats()}
 		if w.beforePost != nil {

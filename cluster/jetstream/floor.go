@@ -6,7 +6,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// Every crash of a node leaves an origin, and floors keep cursors short (internal/core/position_floor.go). They
+// Every crash of a node leaves an origin, and floors keep cursors short (engine/position_floor.go). They
 // travel in the stream and in snapshots.
 const (
 	// floorTicks is how long nodes may disagree about the newest floor before each publishes its own.

@@ -22,6 +22,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -130,7 +132,7 @@ func (s *site) start(fs *vfs.MemFS, change ...func(*Config)) (*node, error) {
 	var err error
 	n.peers, err = New(cfg)
 	must(s.t, err)
-	n.Engine = n.Start(engine.Config{Peers: n.peers, Now: cfg.Now, MaxMessage: cfg.MaxMessage}).Facade()
+	n.Engine = n.Start(engine.Config{Peers: n.peers, Now: cfg.Now, MaxMessage: cfg.MaxMessage}).Engine
 	n.OnStop(n.peers.Close)
 	return n, n.peers.Start(s.t.Context(), n.Engine)
 }
@@ -159,7 +161,7 @@ func openStore(t *testing.T, fs *vfs.MemFS) *node {
 func alone(t *testing.T, fs *vfs.MemFS) *node {
 	t.Helper()
 	n := openStore(t, fs)
-	n.Engine = n.Start(engine.Config{MaxMessage: 4 << 20}).Facade()
+	n.Engine = n.Start(engine.Config{MaxMessage: 4 << 20}).Engine
 	return n
 }
 
@@ -202,11 +204,11 @@ func (n *node) newChat() *chat {
 	ctx, c := n.t.Context(), new(chat)
 	untilAccepted(n.t, func() (err error) {
 		c.user = "ada" + strings.ToLower(rand.Text())
-		_, c.token, _, err = n.Register(ctx, engine.Registering{Username: c.user, Password: password})
+		_, c.token, _, err = accounts.Register(ctx, n.Engine, accounts.Registering{Username: c.user, Password: password})
 		return err
 	})
 	untilAccepted(n.t, func() error {
-		room, _, err := n.CreateRoom(ctx, n.signIn(c), engine.NewRoom{Name: "room" + strings.ToLower(rand.Text())})
+		room, _, err := rooms.CreateRoom(ctx, n.Engine, n.signIn(c), rooms.NewRoom{Name: "room" + strings.ToLower(rand.Text())})
 		c.room = room.ID
 		return err
 	})

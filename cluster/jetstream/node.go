@@ -18,7 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/validator"
 )
 
@@ -46,7 +46,7 @@ type Node struct {
 	begun   time.Time
 	tunnels *cluster.Tunnels
 	relays  *peering.Relayer
-	reports *engine.Limiter[string] // of repeated log lines
+	reports *ratelimit.Limiter[string] // of repeated log lines
 	notices chan []byte
 
 	// Each wakes one goroutine.
@@ -158,7 +158,7 @@ func New(cfg Config) (*Node, error) {
 		cfg: cfg, log: cfg.Logger, store: cfg.Store, id: id, prefix: "klatch." + cfg.Stream + ".", begun: time.Now(),
 		process: newOrigin(), empty: have.Behind(engine.Position{}) <= 1,
 		notices:     make(chan []byte, noticeQueue),
-		reports:     engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+		reports:     ratelimit.NewLimiter[string](ratelimit.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		wakeShipper: newSignal(), wakeFollower: newSignal(), wakeKeeper: newSignal(), wakeBarrier: newSignal(), wakeStatus: newSignal(), wakeFloors: newSignal(),
 		memberState: memberState{peers: map[engine.Origin]*peer{}, users: map[engine.ID]engine.Status{}},
 	}
@@ -187,10 +187,10 @@ func New(cfg Config) (*Node, error) {
 // Start connects to NATS. It returns when the node has caught up, or after startTimeout; the node then
 // continues in the background. The error is a mistake in the settings that waiting would not fix.
 func (n *Node) Start(ctx context.Context, e *engine.Engine) error {
-	if err := validator.Share((*core.Engine)(e), n.cfg.Key); err != nil {
+	if err := validator.Share(e, n.cfg.Key); err != nil {
 		return err
 	}
-	if err := (*core.Engine)(e).WriteAs(ctx, n.process); err != nil {
+	if err := e.WriteAs(ctx, n.process); err != nil {
 		return fmt.Errorf("take a new origin: %w", err)
 	}
 	running, cancel := context.WithCancel(context.Background())

@@ -18,6 +18,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // TestTwelveNodes: nodes that start together found one installation, and converge under writes from all.
@@ -109,7 +111,7 @@ func TestNoQuorum(t *testing.T) {
 	if _, _, err := b.Post(t.Context(), who, engine.NewMessage{Room: c.room, Body: "refused"}); !errors.Is(err, engine.ErrUnavailable) {
 		t.Errorf("a write without quorum: %v", err)
 	}
-	if _, _, err := b.Login(t.Context(), c.user, password, ""); !errors.Is(err, engine.ErrUnavailable) {
+	if _, _, err := accounts.Login(t.Context(), b.Engine, c.user, password, ""); !errors.Is(err, engine.ErrUnavailable) {
 		t.Errorf("a sign-in without quorum: %v", err)
 	}
 	if !b.Ready() || b.Refusal() != nil {
@@ -185,7 +187,7 @@ func TestPresenceAndNotices(t *testing.T) {
 	a.connect(c, "")
 	b := s.add()
 	online := func() bool {
-		members, _, err := b.Members(who, c.room, engine.ID{}, 1)
+		members, _, err := rooms.Members(b.Engine, who, c.room, engine.ID{}, 1)
 		must(t, err)
 		return members[0].Status == engine.Online
 	}

@@ -12,7 +12,6 @@ import (
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // An origin stays in every position and snapshot, so nodes reuse origins. A node that stops releases its
@@ -63,8 +62,6 @@ func newOrigin() (o engine.Origin) {
 // DefersKey tells the engine not to publish a key for its tokens when it opens: the node may inherit one.
 func (n *Node) DefersKey() bool { return true }
 
-func (n *Node) core() *core.Engine { return (*core.Engine)(n.engine) }
-
 // takeOrigin gives the node its origin and its key, once it has read the stream.
 func (n *Node) takeOrigin(ctx context.Context) {
 	informed := func() bool { return n.current && n.echoes >= 2 && cmp.Or(n.ahead, n.duplicateLocked()) == nil }
@@ -104,12 +101,12 @@ func (n *Node) claimAny(ctx context.Context) error {
 			continue
 		}
 		if err == nil { // it must not happen after a timeout
-			err = n.core().WriteAs(context.WithoutCancel(ctx), r.origin)
+			err = n.engine.WriteAs(context.WithoutCancel(ctx), r.origin)
 		}
 		if err != nil {
 			return err
 		}
-		n.core().SignAs(signer)
+		n.engine.SignAs(signer)
 		n.update(func() { n.writer, n.claimed = r.origin, claim })
 		n.wakeStatus.send()
 		break
@@ -131,7 +128,7 @@ func (n *Node) inUse(o engine.Origin) bool {
 var errClaimed = errors.New("another node has claimed the origin")
 
 // claim makes this node the only writer of an origin. It returns the number of its claim, and the key.
-func (n *Node) claim(ctx context.Context, r release) (claim uint64, signer core.Signer, err error) {
+func (n *Node) claim(ctx context.Context, r release) (claim uint64, signer engine.Signer, err error) {
 	stream, subject, object := n.state().stream, subjectClaim+r.origin.String(), n.seal.dir+r.String()
 	last, _, err := n.lastOf(ctx, stream, subject)
 	if err != nil || last.Seq != 0 && last.Seq != r.claim {
@@ -181,12 +178,12 @@ func (n *Node) releaseOrigin(ctx context.Context) error {
 	if n.seal == nil || !s.hasOrigin || n.Accepting() != nil || n.engine.Writer() != s.writer {
 		return nil
 	}
-	if err := n.core().WriteAs(ctx, newOrigin()); err != nil {
+	if err := n.engine.WriteAs(ctx, newOrigin()); err != nil {
 		return err
 	}
 	r := release{s.writer, n.store.Position().Seq(s.writer), s.claimed}
 	if err := n.Flush(ctx); err != nil || r.seq == 0 {
 		return err
 	}
-	return n.cfg.Objects.Put(ctx, n.seal.dir+r.String(), n.seal.close(r, n.core().Signer()))
+	return n.cfg.Objects.Put(ctx, n.seal.dir+r.String(), n.seal.close(r, n.engine.Signer()))
 }

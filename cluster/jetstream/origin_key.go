@@ -11,7 +11,6 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 const (
@@ -24,7 +23,7 @@ const (
 // ensureSigner makes the engine sign with a key that the log has, and saves it. So a node that crashes
 // again and again publishes no further ones.
 func (n *Node) ensureSigner(ctx context.Context) error {
-	e := n.core()
+	e := n.engine
 	saved, _ := n.store.Local(signerName) // a new key will do too
 	if signer, err := parseSigner(saved); err == nil && n.state().claimed == 0 {
 		e.SignAs(signer)
@@ -35,15 +34,15 @@ func (n *Node) ensureSigner(ctx context.Context) error {
 	return n.store.SetLocal(signerName, encodeSigner(e.Signer()))
 }
 
-func encodeSigner(s core.Signer) []byte {
+func encodeSigner(s engine.Signer) []byte {
 	return binary.BigEndian.AppendUint64(s.Key.Seed(), uint64(s.Origin))
 }
 
-func parseSigner(b []byte) (core.Signer, error) {
+func parseSigner(b []byte) (engine.Signer, error) {
 	if len(b) != ed25519.SeedSize+8 {
-		return core.Signer{}, errors.New("malformed signing key")
+		return engine.Signer{}, errors.New("malformed signing key")
 	}
-	return core.Signer{Key: ed25519.NewKeyFromSeed(b[:ed25519.SeedSize]), Origin: engine.Origin(binary.BigEndian.Uint64(b[ed25519.SeedSize:]))}, nil
+	return engine.Signer{Key: ed25519.NewKeyFromSeed(b[:ed25519.SeedSize]), Origin: engine.Origin(binary.BigEndian.Uint64(b[ed25519.SeedSize:]))}, nil
 }
 
 // seal encrypts signing keys with the cluster key: a reader of the bucket must not be able to forge tokens.
@@ -69,14 +68,14 @@ func newSeal(key cluster.Key) (*seal, error) {
 	return &seal{originsDir + digest(secret)[:8] + "/", aead}, err
 }
 
-func (s *seal) close(r release, signer core.Signer) []byte {
+func (s *seal) close(r release, signer engine.Signer) []byte {
 	return s.aead.Seal(nil, nil, encodeSigner(signer), []byte(r.String()))
 }
 
-func (s *seal) open(r release, sealed []byte) (core.Signer, error) {
+func (s *seal) open(r release, sealed []byte) (engine.Signer, error) {
 	b, err := s.aead.Open(nil, nil, sealed, []byte(r.String()))
 	if err != nil {
-		return core.Signer{}, fmt.Errorf("the object %s%s is damaged: %w", s.dir, r, err)
+		return engine.Signer{}, fmt.Errorf("the object %s%s is damaged: %w", s.dir, r, err)
 	}
 	return parseSigner(b)
 }

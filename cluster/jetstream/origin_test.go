@@ -47,7 +47,7 @@ func TestOriginsAreReused(t *testing.T) {
 		c := n.newChat()
 		n.post(c, 1)
 		chats = append(chats, c)
-		cursor, seed, fs := n.connect(c, "").lastCursor(), n.peers.core().Signer().Key.Seed(), n.fs
+		cursor, seed, fs := n.connect(c, "").lastCursor(), n.peers.engine.Signer().Key.Seed(), n.fs
 		converge(t, n, other)
 		before := n.Position()
 		n.leave()

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // What is given and means nothing must not stand for what is not given: a purge of
@@ -26,7 +28,7 @@ func TestGivenForNothing(t *testing.T) {
 			t.Errorf("%s: %+v", body, p)
 		}
 	}
-	if got, err := n.engine.AdminMessage(engine.TheOperator, m.ID); err != nil || got.Deleted {
+	if got, err := messageadmin.AdminMessage(n.engine, engine.TheOperator, m.ID); err != nil || got.Deleted {
 		t.Errorf("the message is gone: %v", err)
 	}
 	for _, until := range []string{"1970-01-01T00:00:00Z", "0001-01-01T00:00:00Z", "2020-01-01T00:00:00Z"} {
@@ -40,7 +42,7 @@ func TestGivenForNothing(t *testing.T) {
 // what to do when it is known.
 func TestNobodyLocksAPassword(t *testing.T) {
 	t.Parallel()
-	n := newNode(t, func(_ *engine.Config, c *Config) { c.AccountRate = engine.Rate{PerSecond: 0.1, Burst: 2} })
+	n := newNode(t, func(_ *engine.Config, c *Config) { c.AccountRate = ratelimit.Rate{PerSecond: 0.1, Burst: 2} })
 	ann := n.user(t, "ann")
 	for _, name := range []string{ann.user.String(), string(ann.user[:])} {
 		for range 3 {

@@ -28,6 +28,6 @@ func (s *server) startAudit(r *request) {
 	if r.route.id == "adminRemoveBan" {
 		entry.Object = r.URL.Query().Get("network")
 	}
-	r.audit = func(input any) { feature.AuditInput(s.core, entry, input) }
+	r.audit = func(input any) { feature.AuditInput(s.engine, entry, input) }
 	r.Request = r.WithContext(engine.WithAudit(r.Context(), entry))
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/community"
 )
 
 // adminRoutes are the hand-written routes for administrators. None has a view, so that their answers
@@ -14,7 +15,7 @@ var adminRoutes = []route{
 		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.User](), also: codes(engine.CodeTooLarge, engine.CodeConflict), admin: true, transfer: (*server).setUserAvatar},
 
 	{method: "PUT", path: "/admin/community/logo", id: "adminSetLogo", access: feature.Admin, summary: "Set the community's logo: JPEG, PNG, GIF or WebP, which the server fits into a square",
-		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.CommunitySettings](), also: codes(engine.CodeTooLarge), admin: true, transfer: (*server).setLogo},
+		body: of[uploadBytes](), media: "image/*", status: 200, result: of[community.CommunitySettings](), also: codes(engine.CodeTooLarge), admin: true, transfer: (*server).setLogo},
 	{method: "PUT", path: "/admin/emoji/{emoji_name}", id: "adminSetEmoji", access: feature.Admin, summary: "Add or replace a custom emoji: JPEG, PNG, GIF or WebP. An animation may have 256 KiB",
 		body: of[uploadBytes](), media: "image/*", status: 204, also: codes(engine.CodeTooLarge, engine.CodeConflict), admin: true, transfer: (*server).setEmoji},
 

@@ -1,6 +1,9 @@
 package api
 
-import "github.com/klatch-chat/klatch/engine"
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/community"
+)
 
 // NodeStats describes a node at one moment, for people who monitor it. Totals count from
 // the start of the process. Values that are not measured are absent.
@@ -25,8 +28,8 @@ type NodeStats struct {
 	RecentCommitTime   *Quantiles `json:"recent_commit_seconds,omitempty"`
 	RecentDeliveryTime *Quantiles `json:"recent_delivery_seconds,omitempty"`
 
-	LastBackup *engine.LastBackup `json:"last_backup,omitempty"` // of any node that was running at the time
-	Backup     *BackupStats       `json:"backup,omitempty"`      // only on a node with --backup-bucket
+	LastBackup *community.LastBackup `json:"last_backup,omitempty"` // of any node that was running at the time
+	Backup     *BackupStats          `json:"backup,omitempty"`      // only on a node with --backup-bucket
 
 	Cache   []CacheStats `json:"cache"`
 	Store   StoreStats   `json:"store"`

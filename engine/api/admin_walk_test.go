@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 )
 
 // walkAdmin goes through the routes of administrators, as one of them.
@@ -123,16 +125,16 @@ func walkAdminRooms(t *testing.T, admin, bob caller) {
 	path := "/admin/rooms/cave"
 	m := bob.post("cave", "in the dark")
 	var l struct {
-		Items []engine.AdminRoom
+		Items []roomadmin.AdminRoom
 		Next  *string
 	}
 	admin.do("GET", "/admin/rooms", nil).want(200).into(&l)
-	if !slices.ContainsFunc(l.Items, func(r engine.AdminRoom) bool {
+	if !slices.ContainsFunc(l.Items, func(r roomadmin.AdminRoom) bool {
 		return r.ID == cave.ID && r.Private && r.Last != nil && r.Last.ID == m.ID
 	}) {
 		t.Errorf("all rooms: %+v", l)
 	}
-	var r engine.AdminRoom
+	var r roomadmin.AdminRoom
 	admin.do("GET", path, nil).want(200)
 	admin.do("PATCH", path, map[string]any{}).refused(422, engine.CodeInvalidField)
 	admin.do("PATCH", path, map[string]any{"archived": true}).want(200).into(&r)
@@ -177,7 +179,7 @@ func walkAdminRooms(t *testing.T, admin, bob caller) {
 
 // walkNewRooms makes rooms for bob, and none that are no rooms or nobody's.
 func walkNewRooms(t *testing.T, admin, bob caller) {
-	var r engine.AdminRoom
+	var r roomadmin.AdminRoom
 	admin.do("POST", "/admin/rooms", map[string]any{"name": "attic", "topic": "old things", "private": true, "owner": "bob"}).want(201).into(&r)
 	if r.Name != "attic" || r.Topic != "old things" || !r.Private || r.Members != 1 || r.CreatedAt == 0 {
 		t.Errorf("a new room: %+v", r)
@@ -236,7 +238,7 @@ func walkPurge(t *testing.T, admin, bob caller) {
 func (c caller) purge(filter map[string]any) (deleted int) {
 	c.t.Helper()
 	for {
-		var step engine.PurgeStep
+		var step messageadmin.PurgeStep
 		c.do("POST", "/admin/purge", filter).want(200).into(&step)
 		deleted += step.Deleted
 		if step.Next == nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // walkApps uses what apps and bots need: data, streams, system messages and the inbox.
@@ -25,7 +26,7 @@ func walkApps(t *testing.T, admin, ann caller) {
 		ann.do("POST", at+"/append", map[string]any{"text": part, "offset": len(text)}).want(200).into(&length)
 		text += part
 		var p page
-		var box inbox
+		var box inboxPage
 		ann.do("GET", "/rooms/order/messages", nil).want(200).into(&p)
 		ann.do("GET", at, nil).want(200).into(&m)
 		ann.do("GET", "/inbox?limit=1", nil).want(200).into(&box)
@@ -60,7 +61,7 @@ func TestHalfASurrogatePairIsReplaced(t *testing.T) {
 
 func TestTokenWithItsOwnRate(t *testing.T) {
 	t.Parallel()
-	n := newNode(t, func(e *engine.Config, _ *Config) { e.UserRate = engine.Rate{PerSecond: 1, Burst: 10} })
+	n := newNode(t, func(e *engine.Config, _ *Config) { e.UserRate = ratelimit.Rate{PerSecond: 1, Burst: 10} })
 	admin := n.admin(t)
 	admin.do("POST", "/admin/users", map[string]any{"username": "robot", "bot": true}).want(201)
 	token := func(rate float64) caller {

@@ -6,12 +6,11 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 func (n *node) requireFactor(t *testing.T, of string) {
-	_, err := (*core.Engine)(n.engine).Update(t.Context(), func(u *core.Update) error { return accounts.FactorRequirement.Set(u, core.OfServer, "", of) })
+	_, err := n.engine.Update(t.Context(), func(u *engine.Update) error { return accounts.FactorRequirement.Set(u, engine.OfServer, "", of) })
 	must(t, err)
 }
 

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // registration is a new account.
@@ -28,7 +29,7 @@ type signedIn struct {
 }
 
 func (s *server) register(r *request, b registration) (reply, error) {
-	u, token, receipt, err := s.engine.Register(r.Context(), engine.Registering{
+	u, token, receipt, err := accounts.Register(r.Context(), s.engine, accounts.Registering{
 		Username: b.Username, Password: b.Password, DisplayName: b.DisplayName, Invite: b.Invite, Agent: r.UserAgent(),
 	})
 	return reply{status: http.StatusCreated, body: signedIn{u, token}, receipt: receipt, signIn: token}, err
@@ -40,13 +41,13 @@ func (s *server) login(r *request, b login) (reply, error) {
 	if err := s.limits().signIn(b.Username); err != nil {
 		return reply{}, err
 	}
-	u, token, err := s.engine.Login(r.Context(), b.Username, b.Password, r.UserAgent())
+	u, token, err := accounts.Login(r.Context(), s.engine, b.Username, b.Password, r.UserAgent())
 	s.signIns.count(err)
 	return reply{status: http.StatusOK, body: signedIn{u, token}, receipt: engine.Receipt{Position: s.engine.Position()}, signIn: token}, err
 }
 
 func (s *server) logout(r *request) (reply, error) {
-	receipt, err := s.engine.Logout(r.Context(), r.who)
+	receipt, err := accounts.Logout(r.Context(), s.engine, r.who)
 	return reply{status: http.StatusNoContent, receipt: receipt, signOut: true}, err
 }
 
@@ -57,6 +58,6 @@ type newPassword struct {
 }
 
 func (s *server) setPassword(r *request, b newPassword) (reply, error) {
-	u, token, receipt, err := s.engine.SetPassword(r.Context(), b.Token, b.Password, r.UserAgent())
+	u, token, receipt, err := accounts.SetPassword(r.Context(), s.engine, b.Token, b.Password, r.UserAgent())
 	return reply{status: http.StatusOK, body: signedIn{u, token}, receipt: receipt, signIn: token}, err
 }

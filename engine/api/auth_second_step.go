@@ -49,8 +49,8 @@ func (s *server) ticketCall(r *request, ticket string) (*feature.Call, error) {
 			return nil, errForeignOrigin
 		}
 	}
-	who, err := accounts.OpenTicket(r.Context(), s.core, ticket)
-	return &feature.Call{Engine: s.core, Who: who, Client: r}, err
+	who, err := accounts.OpenTicket(r.Context(), s.engine, ticket)
+	return &feature.Call{Engine: s.engine, Who: who, Client: r}, err
 }
 
 func (s *server) beginSecondStep(r *request, b signInTicket) (reply, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/twofactor"
 )
 
@@ -63,7 +64,7 @@ func (c caller) factors() (s twofactor.FactorStatus) {
 }
 
 func (c caller) passwordLink() string {
-	link, _, err := c.n.engine.PasswordLink(engine.TheOperator, c.user, 0)
+	link, _, err := accounts.PasswordLink(c.n.engine, engine.TheOperator, c.user, 0)
 	must(c.t, err)
 	return link
 }

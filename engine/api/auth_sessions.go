@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // revokeSession ends a sign-in. If it is the caller's own, they are signed out.
@@ -12,6 +13,6 @@ func (s *server) revokeSession(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, engine.ErrNotFound
 	}
-	receipt, err := s.engine.RevokeSession(r.Context(), r.who, id)
+	receipt, err := accounts.RevokeSession(r.Context(), s.engine, r.who, id)
 	return reply{status: http.StatusNoContent, receipt: receipt, signOut: id == r.who.Token}, err
 }

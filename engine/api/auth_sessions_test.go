@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 func (c caller) sessions() (items []engine.SignIn) {
@@ -156,11 +157,11 @@ func TestI6ManySignIns(t *testing.T) {
 	}
 	last := all[len(all)-1]
 	list := last.sessions()
-	if len(list) != engine.SignInLimit || !list[0].Current {
+	if len(list) != accounts.SignInLimit || !list[0].Current {
 		t.Fatalf("I6: %d are kept", len(list))
 	}
 	for i, c := range all {
-		if i < len(all)-engine.SignInLimit {
+		if i < len(all)-accounts.SignInLimit {
 			c.do("GET", "/me", nil).refused(401, engine.CodeUnauthorized)
 			continue
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // TestI9CrossSite makes unsafe calls with the session cookie from everywhere.
@@ -211,7 +212,7 @@ func TestSecureCookies(t *testing.T) {
 func TestLoginRate(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, ac *Config) {
-		ac.LoginRate = engine.Rate{PerSecond: 0.5, Burst: 2}
+		ac.LoginRate = ratelimit.Rate{PerSecond: 0.5, Burst: 2}
 		ac.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("fd00::/8")}
 	})
 	guess := func(peer, forwarded string) *response {
@@ -264,7 +265,7 @@ func TestLoginRate(t *testing.T) {
 // TestUserRate bounds one user's unsafe calls; others and reads go on.
 func TestUserRate(t *testing.T) {
 	t.Parallel()
-	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.UserRate = engine.Rate{PerSecond: 1, Burst: 2} })
+	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.UserRate = ratelimit.Rate{PerSecond: 1, Burst: 2} })
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	ann.room("garden", false)
 	ann.room("cellar", false)

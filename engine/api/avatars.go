@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/appusers"
+	"github.com/klatch-chat/klatch/internal/features/community"
 )
 
 // avatarCache is for addresses that change with the picture.
@@ -17,14 +18,14 @@ func (s *server) setAvatar(w http.ResponseWriter, r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	u, receipt, err := s.engine.SetAvatar(r.Context(), r.who, picture)
+	u, receipt, err := community.SetAvatar(r.Context(), s.engine, r.who, picture)
 	return s.avatarReply(w, r, u, receipt, err)
 }
 
 // setUserAvatar counts the image against no quota of the caller, who sets those of all users.
 func (s *server) setUserAvatar(w http.ResponseWriter, r *request) (reply, error) {
 	u, err := s.engine.FindUser(r.PathValue("user"))
-	if err := cmp.Or(appusers.Authorize(s.core, r.who), err); err != nil {
+	if err := cmp.Or(appusers.Authorize(s.engine, r.who), err); err != nil {
 		return reply{}, err
 	}
 	if s.Files == nil {
@@ -34,7 +35,7 @@ func (s *server) setUserAvatar(w http.ResponseWriter, r *request) (reply, error)
 	if err != nil {
 		return reply{}, err
 	}
-	receipt, err := appusers.SetUserAvatar(r.Context(), s.core, r.who, u.ID, image)
+	receipt, err := appusers.SetUserAvatar(r.Context(), s.engine, r.who, u.ID, image)
 	if err == nil {
 		u, err = s.engine.Store().User(u.ID)
 	}
@@ -50,7 +51,7 @@ func (s *server) setRoomAvatar(w http.ResponseWriter, r *request) (reply, error)
 	if err != nil {
 		return reply{}, err
 	}
-	v, receipt, err := s.engine.SetRoomAvatar(r.Context(), r.who, id, picture)
+	v, receipt, err := community.SetRoomAvatar(r.Context(), s.engine, r.who, id, picture)
 	return s.avatarReply(w, r, v, receipt, err)
 }
 
@@ -77,7 +78,7 @@ func (s *server) getAvatar(w http.ResponseWriter, r *request) (reply, error) {
 	u, err := s.engine.FindUserOf(r.who, r.PathValue("user"))
 	var picture engine.FileHash
 	if err == nil {
-		picture, err = s.engine.AvatarOf(u.ID)
+		picture, err = community.AvatarOf(s.engine, u.ID)
 	}
 	return reply{}, s.serveAvatar(w, r, picture, err)
 }
@@ -86,7 +87,7 @@ func (s *server) getRoomAvatar(w http.ResponseWriter, r *request) (reply, error)
 	id, err := s.engine.FindRoomOf(r.who, r.PathValue("room"))
 	var picture engine.FileHash
 	if err == nil {
-		picture, err = s.engine.RoomAvatar(r.who, id)
+		picture, err = community.RoomAvatar(s.engine, r.who, id)
 	}
 	return reply{}, s.serveAvatar(w, r, picture, err)
 }

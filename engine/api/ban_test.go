@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 )
 
 // I9: an address that is banned gets nothing at all, whatever it asks for and whoever
@@ -21,7 +24,7 @@ func TestI9BannedAddress(t *testing.T) {
 	})
 	ann := n.user(t, "ann")
 	for _, network := range []string{"198.51.100.0/24", "192.0.2.0/24"} {
-		if _, err := n.engine.Ban(context.Background(), engine.TheOperator, engine.Ban{Network: network, Reason: "floods"}); err != nil {
+		if _, err := bans.Ban(context.Background(), n.engine, engine.TheOperator, engine.Ban{Network: network, Reason: "floods"}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -38,7 +41,7 @@ func TestI9BannedAddress(t *testing.T) {
 	}
 	ann.do("GET", "/me", nil).want(200) // the proxy itself
 	n.anonymous(t).raw("GET", basePath+"/ws", nil).want(200)
-	if _, err := n.engine.Ban(context.Background(), engine.TheOperator, engine.Ban{Network: "192.0.2.1"}); err != nil {
+	if _, err := bans.Ban(context.Background(), n.engine, engine.TheOperator, engine.Ban{Network: "192.0.2.1"}); err != nil {
 		t.Fatal(err)
 	}
 	ann.do("GET", "/me", nil).refused(403, engine.CodeForbidden)
@@ -53,12 +56,12 @@ func TestI9BannedUser(t *testing.T) {
 	for range 2 {
 		ann.do("GET", "/rooms/garden/messages", nil).want(200)
 	}
-	if _, err := n.engine.Ban(context.Background(), engine.TheOperator, engine.Ban{User: ann.user, Reason: "spam"}); err != nil {
+	if _, err := bans.Ban(context.Background(), n.engine, engine.TheOperator, engine.Ban{User: ann.user, Reason: "spam"}); err != nil {
 		t.Fatal(err)
 	}
 	ann.do("GET", "/rooms/garden/messages", nil).refused(403, engine.CodeForbidden)
 	n.anonymous(t).do("POST", "/login", `{"username":"ann","password":"correct horse"}`).refused(403, engine.CodeForbidden)
-	if _, err := n.engine.Unban(context.Background(), engine.TheOperator, engine.Ban{User: ann.user}); err != nil {
+	if _, err := bans.Unban(context.Background(), n.engine, engine.TheOperator, engine.Ban{User: ann.user}); err != nil {
 		t.Fatal(err)
 	}
 	ann.do("GET", "/rooms/garden/messages", nil).refused(401, engine.CodeUnauthorized) // the ban has ended the token
@@ -67,7 +70,7 @@ func TestI9BannedUser(t *testing.T) {
 	ann.token = in.Token
 	ann.do("GET", "/rooms/garden/messages", nil).want(200)
 	off := true
-	if _, _, err := n.engine.ChangeAccount(context.Background(), engine.TheOperator, ann.user, engine.AccountChange{Disabled: &off}); err != nil {
+	if _, _, err := accounts.ChangeAccount(context.Background(), n.engine, engine.TheOperator, ann.user, accounts.AccountChange{Disabled: &off}); err != nil {
 		t.Fatal(err)
 	}
 	ann.do("GET", "/rooms/garden/messages", nil).refused(401, engine.CodeUnauthorized)
@@ -80,7 +83,7 @@ func TestArchivedRoom(t *testing.T) {
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false)
-	if _, err := n.engine.ArchiveRoom(context.Background(), engine.TheOperator, room.ID, true); err != nil {
+	if _, err := roomadmin.ArchiveRoom(context.Background(), n.engine, engine.TheOperator, room.ID, true); err != nil {
 		t.Fatal(err)
 	}
 	var v engine.RoomView

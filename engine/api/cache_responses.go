@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
@@ -69,20 +68,20 @@ func serveBypassing(s *server, r *request, serve func(*server, *request) (reply,
 // bypassesResponses reports whether a request may not use its user's cached responses. Those are for tokens
 // that see all that the account sees.
 func (s *server) bypassesResponses(r *request) bool {
-	if s.Memory == 0 || refusesCache(r.Request) || core.ScopeOf(r.who) != nil {
+	if s.Memory == 0 || refusesCache(r.Request) || engine.ScopeOf(r.who) != nil {
 		return true
 	}
-	return s.engine.AppMode() && accounts.WithholdsAdmin(s.core, r.who.User, r.who) != nil
+	return s.engine.AppMode() && accounts.WithholdsAdmin(s.engine, r.who.User, r.who) != nil
 }
 
 // awaitCaches waits until the caches can find what a request has added, so that its repetition is a hit.
 // On a busy node their goroutines run late, and the response would be delayed.
 func (s *server) awaitCaches() {
-	if core.ReadQueueOf(s.core, false).Busy() {
+	if engine.ReadQueueOf(s.engine, false).Busy() {
 		return
 	}
 	s.cache.wait()
-	core.WaitForParts(s.core)
+	engine.WaitForParts(s.engine)
 }
 
 func (s *server) mark(kind engine.SubjectKind, a, b engine.ID) engine.Mark {

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // from holds an answer to have come from where it should.
@@ -349,9 +350,9 @@ func TestCacheBound(t *testing.T) {
 func TestLimitsAreTold(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(e *engine.Config, c *Config) {
-		e.UserRate = engine.Rate{PerSecond: 1, Burst: 4}
-		c.ReadRate = engine.Rate{PerSecond: 10, Burst: 3}
-		c.StrangerRate = engine.Rate{PerSecond: 0.5, Burst: 2}
+		e.UserRate = ratelimit.Rate{PerSecond: 1, Burst: 4}
+		c.ReadRate = ratelimit.Rate{PerSecond: 10, Burst: 3}
+		c.StrangerRate = ratelimit.Rate{PerSecond: 0.5, Burst: 2}
 	})
 	ann := n.user(t, "ann")
 	told := func(a *response, policy, now string) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/community"
 )
 
 // ImageFiles is an optional interface of Files. Without it there is no logo and no custom emoji.
@@ -21,7 +22,7 @@ type ImageFiles interface {
 // communityRoutes show users what administrators have set.
 var communityRoutes = []route{
 	{method: "GET", path: "/community", id: "getCommunity", access: feature.Public, summary: "The community's name and logo, and who may register",
-		status: 200, result: of[engine.CommunityProfile](), cacheable: "no-cache", serve: (*server).showCommunity},
+		status: 200, result: of[community.CommunityProfile](), cacheable: "no-cache", serve: (*server).showCommunity},
 	{method: "GET", path: "/community/logo", id: "getLogo", access: feature.Public, summary: "The community's logo",
 		media: "*/*", status: 200, also: codes(engine.CodeNotFound, engine.CodeUnavailable), transfer: (*server).getLogo},
 	{method: "GET", path: "/emoji/{emoji_name}/image", id: "getEmojiImage", access: feature.AnyToken, summary: "The image of a custom emoji",
@@ -29,7 +30,7 @@ var communityRoutes = []route{
 }
 
 func (s *server) showCommunity(*request) (reply, error) {
-	c, err := s.engine.Community()
+	c, err := community.Settings(s.engine)
 	return reply{status: http.StatusOK, body: c.CommunityProfile}, err
 }
 
@@ -53,28 +54,28 @@ func (s *server) setImage(w http.ResponseWriter, r *request, store func(ImageFil
 
 func (s *server) setLogo(w http.ResponseWriter, r *request) (reply, error) {
 	return s.setImage(w, r, ImageFiles.Logo, func(image engine.StoredFile) (reply, error) {
-		receipt, err := s.engine.SetLogo(r.Context(), r.who, image)
+		receipt, err := community.SetLogo(r.Context(), s.engine, r.who, image)
 		if err != nil {
 			return reply{}, err
 		}
-		c, err := s.engine.Community()
+		c, err := community.Settings(s.engine)
 		return wrote(http.StatusOK, c, receipt, err)
 	})
 }
 
 func (s *server) getLogo(w http.ResponseWriter, r *request) (reply, error) {
-	image, err := s.engine.Logo()
+	image, err := community.Logo(s.engine)
 	return reply{}, s.serveAvatar(w, r, image, err)
 }
 
 func (s *server) setEmoji(w http.ResponseWriter, r *request) (reply, error) {
 	return s.setImage(w, r, ImageFiles.Emoji, func(image engine.StoredFile) (reply, error) {
-		return done(s.engine.SetEmoji(r.Context(), r.who, r.PathValue("emoji_name"), image))
+		return done(community.SetEmoji(r.Context(), s.engine, r.who, r.PathValue("emoji_name"), image))
 	})
 }
 
 func (s *server) getEmojiImage(w http.ResponseWriter, r *request) (reply, error) {
-	image, err := s.engine.EmojiImage(r.PathValue("emoji_name"))
+	image, err := community.EmojiImage(s.engine, r.PathValue("emoji_name"))
 	return reply{}, s.serveAvatar(w, r, image, err)
 }
 
@@ -82,7 +83,7 @@ const manifestPath = "/manifest.json"
 
 // manifest returns the web app manifest with the community's name and logo, as far as it has them.
 func (s *server) manifest(built *asset) *asset {
-	c, err := s.engine.Community()
+	c, err := community.Settings(s.engine)
 	var fields map[string]any
 	if err != nil || c.Name == "" && c.Logo == "" || json.Unmarshal(built.plain().content, &fields) != nil || fields == nil {
 		return built

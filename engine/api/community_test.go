@@ -15,13 +15,15 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/community"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 )
 
 func TestManifestHasNameAndLogo(t *testing.T) {
 	t.Parallel()
 	n := newFileNode(t)
 	admin := n.admin(t)
-	var c engine.CommunitySettings
+	var c community.CommunitySettings
 	admin.do("PATCH", "/admin/community", map[string]any{"name": ` "Chess"  <club> `}).want(200)
 	admin.put("/admin/community/logo", nodetest.Picture(t, 900, 300)).want(200).into(&c)
 
@@ -92,7 +94,7 @@ func TestAddEveryoneSkipsThoseWhoMustStayOut(t *testing.T) {
 	admin.do("POST", "/rooms/news/bans", map[string]any{"user": "outcast"}).want(204)
 	admin.do("PATCH", "/admin/users/disabled", map[string]any{"disabled": true}).want(200)
 	admin.do("POST", "/admin/rooms/general/messages", map[string]any{"body": "creates the system account"}).want(201)
-	var step engine.AddStep
+	var step roomadmin.AddStep
 	admin.do("POST", "/admin/rooms/news/members/all", nil).want(200).into(&step)
 	admin.do("GET", "/rooms/news", nil).want(200).into(&room)
 	if step.Added != 1 || step.Next != nil || room.Members != 2 {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // Config configures the API. Engine is required; everything else has a default.
@@ -73,25 +74,25 @@ type Tuning struct {
 	AccessLog bool
 	// LoginRate bounds the sign-ins and registrations of one address, or of one IPv6 network
 	// of 64 bits; zero means no limit.
-	LoginRate engine.Rate
+	LoginRate ratelimit.Rate
 	// AccountRate bounds the sign-ins to one username from all addresses, whether there is
 	// such an account or not; zero means no limit.
-	AccountRate engine.Rate
+	AccountRate ratelimit.Rate
 	// ReadRate bounds the GETs of one user, and StrangerRate the requests of one address
 	// without a valid token; zero means no limit. Unsafe requests have the engine's rate.
-	ReadRate, StrangerRate engine.Rate
+	ReadRate, StrangerRate ratelimit.Rate
 }
 
 // DefaultLoginRate lets people mistype their password, and slows down guessing.
-var DefaultLoginRate = engine.Rate{PerSecond: 5, Burst: 20}
+var DefaultLoginRate = ratelimit.Rate{PerSecond: 5, Burst: 20}
 
 // DefaultAccountRate allows 8,640 guesses a day to somebody who guesses from many
 // addresses.
-var DefaultAccountRate = engine.Rate{PerSecond: 0.1, Burst: 20}
+var DefaultAccountRate = ratelimit.Rate{PerSecond: 0.1, Burst: 20}
 
 // DefaultStrangerRate lets a page with an expired cookie load, and makes guessing tokens
 // slow.
-var DefaultStrangerRate = engine.Rate{PerSecond: 20, Burst: 100}
+var DefaultStrangerRate = ratelimit.Rate{PerSecond: 20, Burst: 100}
 
 // ReadsPerWrite is the default ratio between the rates at which users may read and write.
 const ReadsPerWrite = 10

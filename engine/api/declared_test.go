@@ -8,6 +8,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/community"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 )
 
 var (
@@ -21,10 +23,10 @@ type (
 	accountList = list[engine.Account]
 	memberList  = list[engine.Member]
 	sessionList = list[engine.SignIn]
-	emojiList   = list[engine.CustomEmoji]
+	emojiList   = list[community.CustomEmoji]
 	auditPage   = list[engine.AuditEntry]
-	inbox       struct {
-		Items []engine.InboxEntry
+	inboxPage   struct {
+		Items []inbox.InboxEntry
 		Next  *string
 		Users []engine.User
 	}

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -13,7 +12,7 @@ import (
 func walkEmail(t *testing.T, n *node, admin caller) {
 	anybody, address := n.anonymous(t), `{"email":"mia@example.org"}`
 	anybody.do("POST", "/password/reset", address).refused(409, engine.CodeConflict)
-	box := enginetest.OpenMailbox(t, (*core.Engine)(n.engine))
+	box := enginetest.OpenMailbox(t, n.engine)
 	admin.do("POST", "/admin/users", `{"username":"mia"}`).want(201)
 	admin.do("POST", "/admin/users/mia/password-link", `{"send":true}`).refused(409, engine.CodeConflict)
 	admin.do("PUT", "/admin/users/mia/email", address).want(200)

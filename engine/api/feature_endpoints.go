@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // mountEndpoints serves the endpoints of features, also with a slash at the end. They never redirect a POST,
@@ -47,7 +48,7 @@ func (s *server) serveEndpoint(w http.ResponseWriter, r *http.Request, e *featur
 		body, err = readBody(&request{Request: r})
 	}
 	if err == nil {
-		err = e.Serve(r.Context(), s.core, object, r.Header, body)
+		err = e.Serve(r.Context(), s.engine, object, r.Header, body)
 	}
 	if err != nil {
 		s.fail(w, r, err)
@@ -62,7 +63,7 @@ func (s *server) serveEndpoint(w http.ResponseWriter, r *http.Request, e *featur
 // node may just have created or revoked it.
 func (s *server) admitToken(h http.Header, r *http.Request, e *feature.Endpoint) (engine.ID, error) {
 	token := r.PathValue("token")
-	object, err := e.Find(s.core, token)
+	object, err := e.Find(s.engine, token)
 	if err == nil {
 		if err = s.throttle(object); err == nil {
 			s.engine.CatchUp(r.Context()) // without a majority, this node's state counts, as for every write
@@ -72,7 +73,7 @@ func (s *server) admitToken(h http.Header, r *http.Request, e *feature.Endpoint)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return object, err
 	}
-	if err := s.limits().strangers.take(h, engine.ClientNetwork(infoOf(r).client)); err != nil {
+	if err := s.limits().strangers.take(h, ratelimit.ClientNetwork(infoOf(r).client)); err != nil {
 		return object, err
 	}
 	select {
@@ -82,7 +83,7 @@ func (s *server) admitToken(h http.Header, r *http.Request, e *feature.Endpoint)
 		return object, engine.ErrNotCaughtUp
 	}
 	current := s.engine.CatchUp(r.Context())
-	if object, err = e.Find(s.core, token); err == nil {
+	if object, err = e.Find(s.engine, token); err == nil {
 		err = s.throttle(object)
 	} else if errors.Is(err, engine.ErrNotFound) && !current {
 		err = engine.ErrNotCaughtUp // a sender would not repeat its request after 404

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // Incoming webhooks stand for all endpoints.
@@ -78,7 +79,7 @@ func TestEndpointPostsAndHidesItsToken(t *testing.T) {
 
 func TestEndpointRates(t *testing.T) {
 	t.Parallel()
-	rate := engine.Rate{PerSecond: 0.5, Burst: 3}
+	rate := ratelimit.Rate{PerSecond: 0.5, Burst: 3}
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.StrangerRate = rate })
 	admin := n.admin(t)
 	busy, quiet := admin.webhook("general"), admin.webhook("general")

@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
@@ -36,7 +35,7 @@ func (o *operation) serveTunnel(w http.ResponseWriter, r *request, t *feature.Tu
 		return errForeignOrigin
 	}
 	err := o.admit(w, r)
-	call := &feature.Call{Engine: o.server.core, Who: r.who, Client: r}
+	call := &feature.Call{Engine: o.server.engine, Who: r.who, Client: r}
 	if ref := r.PathValue("room"); err == nil && ref != "" {
 		call.Room, err = call.Engine.FindRoomOf(r.who, ref)
 	}
@@ -47,7 +46,7 @@ func (o *operation) serveTunnel(w http.ResponseWriter, r *request, t *feature.Tu
 }
 
 func asForbidden(err error) error {
-	if e := engine.AsError(err); core.Denied(e) || e.Code == engine.CodeUnauthorized {
+	if e := engine.AsError(err); engine.Denied(e) || e.Code == engine.CodeUnauthorized {
 		return &engine.Error{Code: engine.CodeForbidden, Message: e.Message}
 	}
 	return err

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
@@ -47,7 +46,7 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 		rt.query = append(rt.query, cmp.Or(p.Key, p.Name))
 	}
 	rt.serve = func(s *server, r *request) (reply, error) {
-		call := &feature.Call{Engine: s.core, Who: r.who, Admin: admin, Audit: r.audit, Client: r, Path: map[string]string{}}
+		call := &feature.Call{Engine: s.engine, Who: r.who, Admin: admin, Audit: r.audit, Client: r, Path: map[string]string{}}
 		for _, p := range path {
 			call.Path[p.Name] = r.PathValue(p.Name)
 			if err := resolve(call, &op, r.route, p.Name); err != nil {
@@ -83,21 +82,21 @@ var errNotCommon = errors.New("the output is for this caller only")
 // serveCommon wraps the function of an operation with Shared, whose encoded output is a cached part.
 func serveCommon(op *feature.Operation, serve func(*server, *request) (reply, error)) func(*server, *request) (reply, error) {
 	return func(s *server, r *request) (reply, error) {
-		about := op.Shared(s.core, r.who)
+		about := op.Shared(s.engine, r.who)
 		if about == nil || refusesCache(r.Request) {
 			return serveBypassing(s, r, serve)
 		}
 		from := hit
-		json, err := core.Part(s.core, []byte("output "+op.ID), nil, func(marks *core.Marks) (*[]byte, int, error) {
+		json, err := engine.Part(s.engine, []byte("output "+op.ID), nil, func(marks *engine.Marks) (*[]byte, int, error) {
 			from = miss
 			for _, subject := range about {
-				marks.Add(s.core, subject)
+				marks.Add(s.engine, subject)
 			}
 			a, err := serve(s, r)
 			if err != nil {
 				return nil, 0, err
 			}
-			if op.Shared(s.core, r.who) == nil { // the caller's role has just changed
+			if op.Shared(s.engine, r.who) == nil { // the caller's role has just changed
 				return nil, 0, errNotCommon
 			}
 			json := encode(a.body)

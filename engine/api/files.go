@@ -16,6 +16,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 )
 
@@ -172,7 +173,7 @@ func (s *server) getLinkAnimation(w http.ResponseWriter, r *request) (reply, err
 	if err != nil {
 		return reply{}, engine.ErrNotFound
 	}
-	return reply{}, linkpreview.SendAnimation(r.Context(), s.core, r.who, message, func(gif, hash []byte) {
+	return reply{}, linkpreview.SendAnimation(r.Context(), s.engine, r.who, message, func(gif, hash []byte) {
 		secure(w.Header(), fileSecurity)
 		w.Header().Set("Content-Type", "image/gif")
 		w.Header().Set("Etag", fmt.Sprintf(`"%x"`, hash[:16]))
@@ -186,9 +187,9 @@ func (s *server) fileOf(r *request) (engine.Attachment, error) {
 	if err != nil || perr != nil || s.Files == nil {
 		return engine.Attachment{}, engine.ErrNotFound
 	}
-	file, err := s.engine.FileOf(r.who, message, place)
+	file, err := messageadmin.FileOf(s.engine, r.who, message, place)
 	if errors.Is(err, engine.ErrNotFound) {
-		return moderation.ReportedFile(s.core, r.who, message, place)
+		return moderation.ReportedFile(s.engine, r.who, message, place)
 	}
 	return file, err
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // A signed URL is the ordinary URL of a file with a file token (engine.SignFiles) in its query, which
@@ -63,10 +63,10 @@ func (s *server) signURLs(r *request, b urlsToSign) (reply, error) {
 		}
 		files[i] = fileAt(targets[i])
 	}
-	if err := core.ChargeItems(s.core, r.who, len(files)/signaturesPerItem); err != nil {
+	if err := engine.ChargeItems(s.engine, r.who, len(files)/signaturesPerItem); err != nil {
 		return reply{}, err
 	}
-	signed := s.engine.SignFiles(r.who, files, lifetime)
+	signed := accounts.SignFiles(s.engine, r.who, files, lifetime)
 	q := url.Values{}
 	if !signed.After.IsZero() {
 		q.Set(afterParameter, signed.After.Cursor())

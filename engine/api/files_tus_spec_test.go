@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // TestTusSpecification checks the rules of tus 1.0 for a server, over real connections. Each case gets
@@ -117,7 +117,7 @@ func TestTusCreationBreaksOff(t *testing.T) {
 // The chunks of a file do not use up the user's writes: tus clients give up at a 429.
 func TestTusChunksCountAsReads(t *testing.T) {
 	t.Parallel()
-	ann := newFileNode(t, func(c *Config) { c.ReadRate = engine.Rate{PerSecond: 10, Burst: 10} }).user(t, "ann")
+	ann := newFileNode(t, func(c *Config) { c.ReadRate = ratelimit.Rate{PerSecond: 10, Burst: 10} }).user(t, "ann")
 	a := ann.tus("PATCH", ann.begin("5"), strings.NewReader("a"), "Content-Type", tusBody, "Upload-Offset", "0").want(204)
 	if policy := a.Header.Get("RateLimit-Policy"); !strings.HasPrefix(policy, `"reads"`) {
 		t.Errorf("RateLimit-Policy is %s", policy)

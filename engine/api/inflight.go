@@ -6,7 +6,6 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
@@ -28,11 +27,11 @@ func (o *operation) serveRead(r *request) (reply, *inflight.Hold, error) {
 }
 
 // queue returns where the operation waits for a processor. Administrators must reach a node that is overloaded.
-func (o *operation) queue() *core.ReadQueue {
+func (o *operation) queue() *engine.ReadQueue {
 	if o.admin {
 		return nil
 	}
-	return core.ReadQueueOf(o.server.core, o.searches())
+	return engine.ReadQueueOf(o.server.engine, o.searches())
 }
 
 func (o *operation) searches() bool { return o.id == "search" }

@@ -18,7 +18,6 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/buffers"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
@@ -26,9 +25,9 @@ import (
 // of its own. For the budget all paths of a frame are one read, so a frame that waits holds no data.
 
 var (
-	errHTTPOnly   = core.InvalidField("paths", "unknown", "request this path by HTTP") // has status 400
-	errBadPath    = core.InvalidField("paths", "malformed", "a path must be a valid URL that starts with a slash, such as /me")
-	errFullPath   = core.InvalidField("paths", "malformed", "omit "+basePath+" from the path, as in /me")
+	errHTTPOnly   = engine.InvalidField("paths", "unknown", "request this path by HTTP") // has status 400
+	errBadPath    = engine.InvalidField("paths", "malformed", "a path must be a valid URL that starts with a slash, such as /me")
+	errFullPath   = engine.InvalidField("paths", "malformed", "omit "+basePath+" from the path, as in /me")
 	errCancelled  = &engine.Error{Code: engine.CodeUnavailable, Message: "the client has cancelled this get", RetryAfter: time.Second}
 	errFrameLimit = &engine.Error{Code: engine.CodeTooLarge, Message: "the response does not fit into the frame: request it by HTTP"}
 )
@@ -148,8 +147,8 @@ func (s *server) readPaths(ctx context.Context, b *inprocess.Batch, requests []p
 		err error
 	}
 	searches := slices.ContainsFunc(requests, func(p pathRequest) bool { return p.operation != nil && p.operation.searches() })
-	results, hold, err := inflight.Read(ctx, s.budget, core.ReadQueueOf(s.core, searches), b.Who.User, func(bool) (results []result, size int, err error) {
-		if err := s.core.CheckIdentity(b.Who); err != nil {
+	results, hold, err := inflight.Read(ctx, s.budget, engine.ReadQueueOf(s.engine, searches), b.Who.User, func(bool) (results []result, size int, err error) {
+		if err := s.engine.CheckIdentity(b.Who); err != nil {
 			return nil, 0, err
 		}
 		results = make([]result, len(requests))

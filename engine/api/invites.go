@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/invites"
 )
 
 // inviteToCheck is an invitation with which somebody is about to register.
@@ -17,6 +18,6 @@ type validInvite struct {
 }
 
 func (s *server) checkInvite(r *request, b inviteToCheck) (reply, error) {
-	setup, err := s.engine.CheckInvite(r.Context(), b.Invite)
+	setup, err := invites.CheckInvite(r.Context(), s.engine, b.Invite)
 	return reply{status: http.StatusOK, body: validInvite{setup}, receipt: engine.Receipt{Position: s.engine.Position()}}, err
 }

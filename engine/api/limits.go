@@ -10,17 +10,18 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // limits holds the buckets from which requests take tokens. Each request uses one: the
 // user's if it has a valid token, else its address's.
 type limits struct {
 	writes     quota[engine.ID] // also for real-time frames
-	writesRate engine.Rate      // the rate in its policy
+	writesRate ratelimit.Rate   // the rate in its policy
 	reads      quota[engine.ID]
 	signIns    quota[netip.Prefix]
 	strangers  quota[netip.Prefix]
-	accounts   *engine.Limiter[accountName] // for sign-ins, besides the address's
+	accounts   *ratelimit.Limiter[accountName] // for sign-ins, besides the address's
 }
 
 // accountName is the hash of a username that somebody signs in with, or stands for a user
@@ -29,12 +30,12 @@ type accountName [sha256.Size]byte
 
 func newLimits(c *Config) *limits {
 	return &limits{
-		accounts:   engine.NewLimiter[accountName](c.AccountRate, c.Now),
+		accounts:   ratelimit.NewLimiter[accountName](c.AccountRate, c.Now),
 		writes:     newQuota("writes", c.Engine.Writes()),
 		writesRate: c.Engine.Writes().Rate(),
-		reads:      newQuota("reads", engine.NewLimiter[engine.ID](c.ReadRate, c.Now)),
-		signIns:    newQuota("sign-ins", engine.NewLimiter[netip.Prefix](c.LoginRate, c.Now)),
-		strangers:  newQuota("strangers", engine.NewLimiter[netip.Prefix](c.StrangerRate, c.Now)),
+		reads:      newQuota("reads", ratelimit.NewLimiter[engine.ID](c.ReadRate, c.Now)),
+		signIns:    newQuota("sign-ins", ratelimit.NewLimiter[netip.Prefix](c.LoginRate, c.Now)),
+		strangers:  newQuota("strangers", ratelimit.NewLimiter[netip.Prefix](c.StrangerRate, c.Now)),
 	}
 }
 
@@ -42,12 +43,12 @@ func newLimits(c *Config) *limits {
 // (draft-ietf-httpapi-ratelimit-headers-11): q is the size of the bucket, w the seconds in
 // which it fills, r the tokens left, and t the seconds until it is full.
 type quota[K comparable] struct {
-	limiter *engine.Limiter[K]
+	limiter *ratelimit.Limiter[K]
 	policy  []string // nil: no limit
 	name    string   // quoted
 }
 
-func newQuota[K comparable](name string, l *engine.Limiter[K]) quota[K] {
+func newQuota[K comparable](name string, l *ratelimit.Limiter[K]) quota[K] {
 	q := quota[K]{limiter: l, name: strconv.Quote(name)}
 	if r := l.Rate(); r.PerSecond > 0 {
 		q.policy = policyOf(q.name, r)
@@ -55,7 +56,7 @@ func newQuota[K comparable](name string, l *engine.Limiter[K]) quota[K] {
 	return q
 }
 
-func policyOf(name string, r engine.Rate) []string {
+func policyOf(name string, r ratelimit.Rate) []string {
 	burst := max(1, r.Burst)
 	return []string{fmt.Sprintf("%s;q=%d;w=%d", name, burst, int64(math.Ceil(float64(burst)/r.PerSecond)))}
 }
@@ -80,7 +81,7 @@ func takeOwn(h http.Header, e *engine.Engine, who *engine.Identity) error {
 	return granted(h, name, policyOf(name, r), e.TakeOwn(who))
 }
 
-func granted(h http.Header, name string, policy []string, g engine.Grant) error {
+func granted(h http.Header, name string, policy []string, g ratelimit.Grant) error {
 	if h != nil {
 		h["Ratelimit-Policy"] = policy
 		h["Ratelimit"] = []string{name + ";r=" + strconv.Itoa(g.Left) + ";t=" + strconv.FormatInt(seconds(g.Full), 10)}

@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // A request that does the work of many counts as many, in a bucket that leaves the user's other requests alone.
 func TestRateOfItems(t *testing.T) {
 	t.Parallel()
-	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.UserRate = engine.Rate{PerSecond: 20, Burst: 60} })
+	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.UserRate = ratelimit.Rate{PerSecond: 20, Burst: 60} })
 	admin, ann, bob := n.admin(t), n.user(t, "ann"), n.user(t, "bob")
 	var room, message struct{ ID engine.ID }
 	ann.do("POST", "/rooms", map[string]any{"name": "garden"}).want(201).into(&room)

@@ -73,7 +73,7 @@ func (s *server) admitsMCPOrigin(r *http.Request) bool {
 
 // failMCP responds with a problem as a JSON-RPC error.
 func (s *server) failMCP(w http.ResponseWriter, r *http.Request, p problem) {
-	if oauth.Of(s.core) != nil && p.Status == http.StatusUnauthorized {
+	if oauth.Of(s.engine) != nil && p.Status == http.StatusUnauthorized {
 		token, fromCookie := credentials(r)
 		w.Header().Set("WWW-Authenticate", oauth.Challenge(issuerOf(r), token != "" && !fromCookie))
 	}

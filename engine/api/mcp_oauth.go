@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // oauthCORS admits pages of all origins: the endpoints of OAuth read no cookie.
@@ -32,7 +32,7 @@ func (s *server) mountOAuth() {
 func (s *server) serveOAuth(w http.ResponseWriter, r *http.Request, e oauth.Endpoint) {
 	infoOf(r).route = e.Path
 	secure(w.Header(), oauthCORS)
-	service, issuer := oauth.Of(s.core), issuerOf(r)
+	service, issuer := oauth.Of(s.engine), issuerOf(r)
 	switch about := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, e.Path), mcpPath); {
 	case service == nil || about != "" && about != issuer.Path:
 		s.fail(w, r, errNoRoute)
@@ -41,7 +41,7 @@ func (s *server) serveOAuth(w http.ResponseWriter, r *http.Request, e oauth.Endp
 	case r.Method != e.Method:
 		s.refuseMethod(w, r, e.Method)
 	case !s.refused(w, r):
-		if err := s.limits().strangers.take(w.Header(), engine.ClientNetwork(infoOf(r).client)); err != nil {
+		if err := s.limits().strangers.take(w.Header(), ratelimit.ClientNetwork(infoOf(r).client)); err != nil {
 			s.fail(w, r, err)
 			return
 		}
@@ -64,6 +64,6 @@ func lacksScope(who *engine.Identity, body []byte) bool {
 		Method string
 		Params struct{ Name string }
 	}
-	scope := core.ScopeOf(who)
+	scope := engine.ScopeOf(who)
 	return scope != nil && scope.Delegated && scope.ReadOnly && json.Unmarshal(body, &call) == nil && call.Method == "tools/call" && call.Params.Name == "post_message"
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/oauthex"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
@@ -24,7 +23,7 @@ import (
 var grantRequest = enginetest.GrantRequest("Agent")
 
 func (n *node) startOAuth(t testing.TB) (stop func() error) {
-	stop, err := oauth.Start((*core.Engine)(n.engine), oauth.Config{Documents: outbound.Config{Off: true}})
+	stop, err := oauth.Start(n.engine, oauth.Config{Documents: outbound.Config{Off: true}})
 	must(t, err)
 	t.Cleanup(func() { must(t, stop()) })
 	return stop
@@ -191,7 +190,7 @@ func TestMCPGrantIsNoAdministrator(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, nil)
 	n.startOAuth(t)
-	groups.Install((*core.Engine)(n.engine))
+	groups.Install(n.engine)
 	admin, ann := n.admin(t), n.user(t, "ann")
 	for room, rules := range map[string]object{"news": {"announcement": true}, "slow": {"slow_mode_s": 60}} {
 		ann.room(room, false)

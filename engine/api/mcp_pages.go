@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -42,7 +41,7 @@ func (t *tool) servePage(w http.ResponseWriter, hr *http.Request) {
 
 // fittedPage reads ever shorter pages until one fits, so that the route makes the cursors.
 func (t *tool) fittedPage(r *request) ([]byte, error) {
-	for limit := core.MaxPage; ; {
+	for limit := engine.MaxPage; ; {
 		var page rawObject
 		response := &bufferedResponse{header: http.Header{}}
 		if err := t.answer(response, r); err != nil {
@@ -53,7 +52,7 @@ func (t *tool) fittedPage(r *request) ([]byte, error) {
 		}
 		items := fieldOf[[]rawObject](page, "items")
 		for _, item := range items {
-			if err := t.addNames(r.who, item); core.IgnoreNotFound(err) != nil {
+			if err := t.addNames(r.who, item); engine.IgnoreNotFound(err) != nil {
 				return nil, err
 			}
 		}
@@ -101,11 +100,11 @@ func (t *tool) addNames(who *engine.Identity, item rawObject) error {
 }
 
 func (t *tool) nameSearchResult(who *engine.Identity, item rawObject) error {
-	room, err := t.server.core.Store().Room(fieldOf[engine.ID](item, "room")) // the search has checked the right
+	room, err := t.server.engine.Store().Room(fieldOf[engine.ID](item, "room")) // the search has checked the right
 	if err != nil {
 		return err
 	}
-	authors, err := t.server.core.UsersIn(who, room.ID, []engine.ID{fieldOf[engine.ID](item, "user")})
+	authors, err := t.server.engine.UsersIn(who, room.ID, []engine.ID{fieldOf[engine.ID](item, "user")})
 	if err != nil {
 		return err
 	}
@@ -122,7 +121,7 @@ func (t *tool) nameSearchResult(who *engine.Identity, item rawObject) error {
 }
 
 func (t *tool) nameDirectRoom(who *engine.Identity, room engine.ID, item rawObject) error {
-	members, err := t.server.core.Store().Members(room, engine.ID{}, core.MaxDirect)
+	members, err := t.server.engine.Store().Members(room, engine.ID{}, engine.MaxDirect)
 	names := []string{}
 	for _, m := range members {
 		if m.ID != who.User {

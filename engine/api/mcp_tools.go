@@ -15,7 +15,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -100,7 +100,7 @@ func offerPermittedTools(next mcp.MethodHandler) mcp.MethodHandler {
 		result, err := next(ctx, method, call)
 		if list, ok := result.(*mcp.ListToolsResult); ok && err == nil {
 			list.CacheScope = "private"
-			if scope := core.ScopeOf(ctx.Value(mcpRequestKey{}).(*request).who); scope != nil && scope.ReadOnly {
+			if scope := engine.ScopeOf(ctx.Value(mcpRequestKey{}).(*request).who); scope != nil && scope.ReadOnly {
 				list.Tools = slices.DeleteFunc(slices.Clone(list.Tools), func(t *mcp.Tool) bool { return !t.Annotations.ReadOnlyHint })
 			}
 		}

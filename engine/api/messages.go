@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/seen"
@@ -105,7 +104,7 @@ func message(do func(s *server, r *request, room, id engine.ID) (reply, error)) 
 }
 
 func (s *server) postMessage(r *request, room engine.ID) (reply, error) {
-	if err := s.core.AdmitPost(); err != nil {
+	if err := s.engine.AdmitPost(); err != nil {
 		return reply{}, err
 	}
 	b, err := decode[newMessage](r)
@@ -116,9 +115,9 @@ func (s *server) postMessage(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	scope := core.ScopeOf(r.who)
+	scope := engine.ScopeOf(r.who)
 	if scope != nil && scope.Delegated { // an assistant reads nothing for its person
-		m, receipt, err := seen.PostUnattended(r.Context(), s.core, r.who, n)
+		m, receipt, err := seen.PostUnattended(r.Context(), s.engine, r.who, n)
 		return wrote(http.StatusCreated, m, receipt, err)
 	}
 	m, receipt, err := s.engine.Post(r.Context(), r.who, n)
@@ -158,7 +157,7 @@ func (s *server) appendToMessage(r *request, room, id engine.ID) (reply, error) 
 func (s *server) finishMessage(r *request, room, id engine.ID) (reply, error) {
 	b, err := decodeOptional[streamEnd](r)
 	if err == nil {
-		err = s.core.CheckWriter(r.who, id, b.Writer)
+		err = s.engine.CheckWriter(r.who, id, b.Writer)
 	}
 	if err != nil {
 		return reply{}, err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -56,7 +57,7 @@ func newNode(t testing.TB, change func(*engine.Config, *Config)) *node {
 	if change != nil {
 		change(&ec, &ac)
 	}
-	n.engine = fixture.Start(ec).Facade()
+	n.engine = fixture.Start(ec).Engine
 	ac.Engine = n.engine
 	var err error
 	n.handler, err = New(ac)
@@ -113,7 +114,7 @@ func (c caller) session() string {
 // admin registers the first administrator.
 func (n *node) admin(t testing.TB) caller {
 	t.Helper()
-	invite, err := n.engine.SetupInvite()
+	invite, err := invites.SetupInvite(n.engine)
 	if err != nil || invite == "" {
 		t.Fatalf("no invite for the first administrator: %q, %v", invite, err)
 	}

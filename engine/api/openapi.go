@@ -30,7 +30,7 @@ type openAPIDocument map[string]any
 
 // schemaNames has the published names that are not those of the Go types.
 var schemaNames = map[reflect.Type]string{
-	of[engine.PurgeStep]():          "Purged",
+	of[messageadmin.PurgeStep]():    "Purged",
 	of[engine.ReactionCount]():      "Reaction",
 	of[engine.Reactors]():           "ReactionUsers",
 	of[engine.RoomView]():           "Room",

@@ -8,7 +8,9 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // request is one call of an operation, and who makes it.
@@ -128,7 +130,7 @@ func (o *operation) admit(w http.ResponseWriter, r *request) error {
 		return nil // its answer does not depend on the state
 	}
 	if o.public() {
-		if err := o.server.limits().signIns.take(w.Header(), engine.ClientNetwork(r.requestInfo.client)); err != nil {
+		if err := o.server.limits().signIns.take(w.Header(), ratelimit.ClientNetwork(r.requestInfo.client)); err != nil {
 			return err
 		}
 	}
@@ -154,7 +156,7 @@ func (o *operation) limit(h http.Header, r *request, err error) error {
 	var limited error
 	switch {
 	case !known:
-		limited = limits.strangers.take(h, engine.ClientNetwork(r.requestInfo.client))
+		limited = limits.strangers.take(h, ratelimit.ClientNetwork(r.requestInfo.client))
 	case o.appends:
 		id, _ := engine.ParseID(r.PathValue("id")) // the route reports a bad one
 		limited = o.server.engine.AllowAppend(r.who, id)
@@ -185,9 +187,9 @@ func (o *operation) identify(r *request, token string, after engine.Position) er
 
 func (o *operation) authenticate(r *request, token string) (err error) {
 	if r.signed {
-		r.who, err = o.server.engine.AuthenticateFile(r.Context(), token, fileAt(r.URL))
+		r.who, err = accounts.AuthenticateFile(r.Context(), o.server.engine, token, fileAt(r.URL))
 	} else if r.requestInfo.mcp {
-		r.who, err = oauth.Authenticate(r.Context(), o.server.core, token)
+		r.who, err = oauth.Authenticate(r.Context(), o.server.engine, token)
 	} else if !o.public() {
 		r.who, err = o.server.engine.Authenticate(r.Context(), token)
 	}
@@ -203,7 +205,7 @@ func (o *operation) authenticate(r *request, token string) (err error) {
 
 // authorize checks that the caller's token and role allow the operation.
 func (o *operation) authorize(r *request) (err error) {
-	r.who, err = o.access.Admit(r.Context(), o.server.core, r.who)
+	r.who, err = o.access.Admit(r.Context(), o.server.engine, r.who)
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // atDoor makes a request at the operator's door.
@@ -34,8 +35,8 @@ func (n *node) atDoor(t testing.TB, method, path, body string, headers ...string
 func TestOperator(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, ac *Config) {
-		ac.StrangerRate = engine.Rate{PerSecond: 0.001, Burst: 1}
-		ec.UserRate = engine.Rate{PerSecond: 0.001, Burst: 1}
+		ac.StrangerRate = ratelimit.Rate{PerSecond: 0.001, Burst: 1}
+		ec.UserRate = ratelimit.Rate{PerSecond: 0.001, Burst: 1}
 	})
 	for range 3 { // no rate is counted
 		n.atDoor(t, "GET", "/admin/users", "").want(200)
@@ -143,7 +144,7 @@ func (b *watchedBody) Read([]byte) (int, error) {
 // TestAdminRate: who knocks without the right is counted all the same.
 func TestAdminRate(t *testing.T) {
 	t.Parallel()
-	n := newNode(t, func(_ *engine.Config, ac *Config) { ac.ReadRate = engine.Rate{PerSecond: 0.5, Burst: 2} })
+	n := newNode(t, func(_ *engine.Config, ac *Config) { ac.ReadRate = ratelimit.Rate{PerSecond: 0.5, Burst: 2} })
 	ann, admin := n.user(t, "ann"), n.admin(t)
 	for range 2 {
 		ann.do("GET", "/admin/users", nil).refused(403, engine.CodeForbidden)

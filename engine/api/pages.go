@@ -10,15 +10,15 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/buffers"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/details"
+	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 )
 
 // pageRequest is a request for a page of a room's messages, or of the replies to one.
 type pageRequest struct {
-	core.PageQuery
+	engine.PageQuery
 	details bool
 }
 
@@ -27,7 +27,7 @@ func (s *server) listMessages(r *request, room engine.Room) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	q := pageRequest{PageQuery: core.PageQuery{Room: room.ID}}
+	q := pageRequest{PageQuery: engine.PageQuery{Room: room.ID}}
 	q.Range, err = messageRange(params)
 	if err != nil {
 		return reply{}, err
@@ -52,7 +52,7 @@ func (s *server) listReplies(r *request, room engine.Room) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	q := pageRequest{PageQuery: core.PageQuery{Room: room.ID, Parent: parent}}
+	q := pageRequest{PageQuery: engine.PageQuery{Room: room.ID, Parent: parent}}
 	q.Range, err = messageRange(params)
 	if err != nil {
 		return reply{}, err
@@ -66,7 +66,7 @@ func (s *server) listReplies(r *request, room engine.Room) (reply, error) {
 
 // bypassesParts reports whether a page is read from the store, and not cached.
 func (s *server) bypassesParts(r *request, room engine.Room, q pageRequest) bool {
-	if refusesCache(r.Request) || !core.CachesParts(s.core) {
+	if refusesCache(r.Request) || !engine.CachesParts(s.engine) {
 		return true
 	}
 	if s.engine.Streaming(room.ID) { // its text grows without a write, so no cache has it
@@ -75,7 +75,7 @@ func (s *server) bypassesParts(r *request, room engine.Room, q pageRequest) bool
 	// Only a crowd opens the same older page or thread again. In small rooms, all that people scroll
 	// through would displace the records. Over HTTP, clients expect a repeated request to be a hit.
 	newest := q.Parent.IsZero() && q.Before.IsZero() && q.After.IsZero() && q.Around.IsZero()
-	return r.inFrame && !newest && room.Members <= core.PresenceLimit
+	return r.inFrame && !newest && room.Members <= engine.PresenceLimit
 }
 
 // buildPage builds a page of a room that the caller may read, for HTTP and for the frame get. The messages
@@ -95,7 +95,7 @@ func (s *server) buildPage(who *engine.Identity, q pageRequest, bypassCaches boo
 	}
 	var encodedDetails []byte
 	if q.details {
-		d, err := details.Read(s.core, who, q.Room, messages.Outlines)
+		d, err := details.Read(s.engine, who, q.Room, messages.Outlines)
 		if err != nil {
 			return reply{}, err
 		}
@@ -106,10 +106,10 @@ func (s *server) buildPage(who *engine.Identity, q pageRequest, bypassCaches boo
 	return reply{status: http.StatusOK, json: json, reused: true, links: q.links(messages.Prev, messages.Next), source: from}, nil
 }
 
-func (s *server) cachedMessages(who *engine.Identity, q core.PageQuery) (core.EncodedPage, source, error) {
-	p, err := core.CachedPage(s.core, q, who.User)
+func (s *server) cachedMessages(who *engine.Identity, q engine.PageQuery) (engine.EncodedPage, source, error) {
+	p, err := engine.CachedPage(s.engine, q, who.User)
 	if err != nil {
-		return core.EncodedPage{}, "", err
+		return engine.EncodedPage{}, "", err
 	}
 	if p.Hit {
 		return p, hit, nil
@@ -117,7 +117,7 @@ func (s *server) cachedMessages(who *engine.Identity, q core.PageQuery) (core.En
 	return p, miss, nil
 }
 
-func (s *server) storedMessages(who *engine.Identity, q core.PageQuery) (core.EncodedPage, source, error) {
+func (s *server) storedMessages(who *engine.Identity, q engine.PageQuery) (engine.EncodedPage, source, error) {
 	var p engine.Page
 	var err error
 	if q.Parent.IsZero() {
@@ -126,17 +126,17 @@ func (s *server) storedMessages(who *engine.Identity, q core.PageQuery) (core.En
 		p, err = s.engine.Replies(who, q.Room, q.Parent, q.Range)
 	}
 	if err != nil {
-		return core.EncodedPage{}, "", err
+		return engine.EncodedPage{}, "", err
 	}
 	if p.Items == nil {
 		p.Items = []engine.Message{}
 	}
-	outlines := make([]*core.Outline, len(p.Items))
+	outlines := make([]*engine.Outline, len(p.Items))
 	for i := range p.Items {
-		outlines[i] = new(core.OutlineOf(&p.Items[i]))
+		outlines[i] = new(engine.OutlineOf(&p.Items[i]))
 	}
 	json := encode(pageJSON{&p})
-	return core.EncodedPage{JSON: json, Prev: p.Prev, Next: p.Next, Authors: engine.AuthorsOf(p.Items), Outlines: outlines}, bypass, nil
+	return engine.EncodedPage{JSON: json, Prev: p.Prev, Next: p.Next, Authors: people.AuthorsOf(p.Items), Outlines: outlines}, bypass, nil
 }
 
 // pageJSON is a page that encodes itself without reflection.
@@ -152,15 +152,15 @@ type authorsPart struct {
 }
 
 // cachedAuthors is storedAuthors from a part, which lasts until the page has other authors or one of them changes.
-func (s *server) cachedAuthors(who *engine.Identity, q core.PageQuery, ids []engine.ID) ([]byte, error) {
+func (s *server) cachedAuthors(who *engine.Identity, q engine.PageQuery, ids []engine.ID) ([]byte, error) {
 	if s.engine.AppMode() { // the reader's role decides who is named
 		return s.storedAuthors(who, q, ids)
 	}
 	usable := func(p *authorsPart) bool { return slices.Equal(p.ids, ids) }
-	part, err := core.Part(s.core, q.Key("authors"), usable, func(marks *core.Marks) (*authorsPart, int, error) {
+	part, err := engine.Part(s.engine, q.Key("authors"), usable, func(marks *engine.Marks) (*authorsPart, int, error) {
 		*marks = slices.Grow(*marks, len(ids))
 		for _, id := range ids {
-			marks.Add(s.core, core.About(core.AboutUser, id, core.ID{}))
+			marks.Add(s.engine, engine.About(engine.AboutUser, id, engine.ID{}))
 		}
 		json, err := s.storedAuthors(who, q, ids)
 		if err != nil {
@@ -175,8 +175,8 @@ func (s *server) cachedAuthors(who *engine.Identity, q core.PageQuery, ids []eng
 }
 
 // storedAuthors returns the JSON of the authors that a reader may see, or nil if there are none.
-func (s *server) storedAuthors(who *engine.Identity, q core.PageQuery, ids []engine.ID) ([]byte, error) {
-	users, err := s.core.UsersIn(who, q.Room, ids)
+func (s *server) storedAuthors(who *engine.Identity, q engine.PageQuery, ids []engine.ID) ([]byte, error) {
+	users, err := s.engine.UsersIn(who, q.Room, ids)
 	if err != nil {
 		return nil, err
 	}

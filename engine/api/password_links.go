@@ -13,7 +13,7 @@ type passwordReset struct {
 }
 
 func (s *server) requestReset(_ *request, b passwordReset) (reply, error) {
-	return reply{status: http.StatusNoContent, receipt: engine.Receipt{Position: s.engine.Position()}}, accounts.RequestReset(s.core, b.Email)
+	return reply{status: http.StatusNoContent, receipt: engine.Receipt{Position: s.engine.Position()}}, accounts.RequestReset(s.engine, b.Email)
 }
 
 // linkToCheck is a password link that somebody is about to use.
@@ -28,6 +28,6 @@ type linkedAccount struct {
 }
 
 func (s *server) checkPasswordLink(r *request, b linkToCheck) (reply, error) {
-	u, err := accounts.UserOfLink(r.Context(), s.core, b.Token)
+	u, err := accounts.UserOfLink(r.Context(), s.engine, b.Token)
 	return reply{status: http.StatusOK, body: linkedAccount{u.Username, u.DisplayName}, receipt: engine.Receipt{Position: s.engine.Position()}}, err
 }

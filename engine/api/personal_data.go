@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/takeout"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // Each export reads all messages, so users may have few.
-var exportRate = engine.Rate{PerSecond: 1.0 / 3600, Burst: 3}
+var exportRate = ratelimit.Rate{PerSecond: 1.0 / 3600, Burst: 3}
 
 const (
 	maxExports  = 8 // of users at one time, on a node
@@ -22,7 +22,7 @@ const (
 // exports admits and writes the exports of personal data.
 type exports struct {
 	*takeout.Exporter
-	rate *engine.Limiter[engine.ID]
+	rate *ratelimit.Limiter[engine.ID]
 
 	mu      sync.Mutex
 	running map[engine.ID]bool // by caller
@@ -34,8 +34,8 @@ func newExports(c *Config) *exports {
 		open = c.Files.Open
 	}
 	return &exports{
-		Exporter: takeout.New((*core.Engine)(c.Engine), features.All, open),
-		rate:     engine.NewLimiter[engine.ID](exportRate, c.Now), running: map[engine.ID]bool{},
+		Exporter: takeout.New(c.Engine, features.All, open),
+		rate:     ratelimit.NewLimiter[engine.ID](exportRate, c.Now), running: map[engine.ID]bool{},
 	}
 }
 

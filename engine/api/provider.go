@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/lib/lazyregexp"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // IdentityProvider signs people in elsewhere, in two steps. Between them the browser goes to the
@@ -27,7 +28,7 @@ type IdentityProvider interface {
 	Start(ctx context.Context, callback string) (address, secret string, err error)
 	// Finish returns who has signed in. query is that of the request to callback. Errors say what
 	// to mend, and only the log has them.
-	Finish(ctx context.Context, callback, secret string, query url.Values) (engine.ProvidedUser, error)
+	Finish(ctx context.Context, callback, secret string, query url.Values) (providers.ProvidedUser, error)
 }
 
 // FreshStarter is an optional interface of IdentityProvider.
@@ -68,7 +69,7 @@ func (s *server) describeProvider(w http.ResponseWriter, r *http.Request) {
 		Only bool   `json:"only,omitempty"` // passwords are refused
 	}
 	if s.Provider != nil {
-		about.Name, about.Only = s.Provider.Name(), accounts.ProviderRequired(s.core)
+		about.Name, about.Only = s.Provider.Name(), accounts.ProviderRequired(s.engine)
 	}
 	writeJSON(w, r, http.StatusOK, jsonType, encode(about))
 }
@@ -92,7 +93,7 @@ func (s *server) startAtProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerStart
 	q := &request{Request: r, requestInfo: infoOf(r)}
 	var asked providerRequest
-	err := s.limits().signIns.take(w.Header(), engine.ClientNetwork(infoOf(r).client))
+	err := s.limits().signIns.take(w.Header(), ratelimit.ClientNetwork(infoOf(r).client))
 	if err == nil && r.Method == http.MethodPost {
 		r.Body = http.MaxBytesReader(w, r.Body, maxProviderRequest)
 		asked, err = decode[providerRequest](q)
@@ -153,7 +154,7 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	if s.refused(w, r) {
 		return
 	}
-	if err := s.limits().signIns.take(w.Header(), engine.ClientNetwork(infoOf(r).client)); err != nil {
+	if err := s.limits().signIns.take(w.Header(), ratelimit.ClientNetwork(infoOf(r).client)); err != nil {
 		s.fail(w, r, err)
 		return
 	}
@@ -185,7 +186,7 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 		done.receipt, err = s.linkProvided(r, ticket, user)
 	default:
 		user.Invite = kept.Get("invite")
-		done.signIn, done.receipt, err = s.engine.SignInProvided(r.Context(), user, r.UserAgent())
+		done.signIn, done.receipt, err = providers.SignInProvided(r.Context(), s.engine, user, r.UserAgent())
 	}
 	if s.keepTicket(w, r, err) != "" {
 		redirect(w, pageBelow(r, base)+"#/second-step"+strings.Replace(target, "#", "?", 1))
@@ -198,20 +199,20 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	redirect(w, pageBelow(r, base)+cmp.Or(outcome, target))
 }
 
-func (s *server) linkProvided(r *http.Request, ticket string, user engine.ProvidedUser) (engine.Receipt, error) {
+func (s *server) linkProvided(r *http.Request, ticket string, user providers.ProvidedUser) (engine.Receipt, error) {
 	token, _ := credentials(r)
 	who, err := s.engine.Authenticate(r.Context(), token)
 	if err != nil {
 		return engine.Receipt{}, err
 	}
 	infoOf(r).user = who.User
-	return s.engine.LinkProvided(r.Context(), who, ticket, user)
+	return providers.LinkProvided(r.Context(), s.engine, who, ticket, user)
 }
 
 // outcome returns the fragment by which the page learns how a sign-in or a link has ended, and logs
 // why it failed. person holds the attributes that name whoever the provider signed in.
 func (s *server) outcome(r *http.Request, linking bool, err error, person ...any) string {
-	var refused *engine.NotAdmittedError
+	var refused *providers.NotAdmittedError
 	log := s.Logger.With("request", infoOf(r).id)
 	switch {
 	case errors.As(err, &refused):
@@ -234,7 +235,7 @@ func (s *server) outcome(r *http.Request, linking bool, err error, person ...any
 		return "#/link/done"
 	case refused != nil:
 		return "#/link/not-admitted"
-	case errors.Is(err, engine.ErrIdentityTaken):
+	case errors.Is(err, providers.ErrIdentityTaken):
 		return "#/link/taken"
 	}
 	return "#/link/failed"

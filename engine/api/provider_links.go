@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 )
 
 // These operations link and unlink the caller's account. They share the limit on guesses of a password.
@@ -23,7 +24,7 @@ func (s *server) beginLink(r *request, b currentPassword) (reply, error) {
 	if err := s.limits().changePassword(r.who.User); err != nil {
 		return reply{}, err
 	}
-	ticket, err := s.engine.ProviderLinkTicket(r.who, b.Password)
+	ticket, err := providers.ProviderLinkTicket(s.engine, r.who, b.Password)
 	return wrote(http.StatusCreated, linkTicket{ticket}, engine.Receipt{Position: s.engine.Position()}, err)
 }
 
@@ -31,5 +32,5 @@ func (s *server) unlinkMe(r *request, b currentPassword) (reply, error) {
 	if err := s.limits().changePassword(r.who.User); err != nil {
 		return reply{}, err
 	}
-	return done(s.engine.UnlinkMe(r.Context(), r.who, b.Password))
+	return done(providers.UnlinkMe(r.Context(), s.engine, r.who, b.Password))
 }

@@ -4,13 +4,14 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // LogoutVerifier is an optional interface of IdentityProvider, for OpenID Connect Back-Channel Logout 1.0.
 type LogoutVerifier interface {
 	// VerifyLogout validates a logout token. Only the log has its errors.
-	VerifyLogout(ctx context.Context, token string) (engine.ProvidedLogout, error)
+	VerifyLogout(ctx context.Context, token string) (providers.ProvidedLogout, error)
 }
 
 const (
@@ -28,19 +29,19 @@ func (s *server) logoutByProvider(w http.ResponseWriter, r *http.Request, verifi
 		return
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, maxLogoutBody)
-	var logout engine.ProvidedLogout
+	var logout providers.ProvidedLogout
 	err := r.ParseForm()
 	if err == nil {
 		logout, err = verifier.VerifyLogout(r.Context(), r.PostForm.Get("logout_token"))
 	}
 	if err != nil {
-		if limited := s.limits().strangers.take(w.Header(), engine.ClientNetwork(infoOf(r).client)); limited != nil {
+		if limited := s.limits().strangers.take(w.Header(), ratelimit.ClientNetwork(infoOf(r).client)); limited != nil {
 			s.fail(w, r, limited)
 			return
 		}
 	} else {
 		// A provider that stops waiting does not try again, so the logout continues without it.
-		_, err = s.engine.LogoutProvided(context.WithoutCancel(r.Context()), logout)
+		_, err = providers.LogoutProvided(context.WithoutCancel(r.Context()), s.engine, logout)
 	}
 	if err != nil {
 		s.Logger.WarnContext(r.Context(), "a logout by the identity provider failed", "request", infoOf(r).id, "err", err)

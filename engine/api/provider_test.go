@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 )
 
 // somebody is an identity provider that lets in whoever knows the secret.
@@ -20,11 +22,11 @@ func (somebody) Start(_ context.Context, callback string) (string, string, error
 	return "https://id.example/?" + url.Values{"to": {callback}}.Encode(), "a secret; with = and &", nil
 }
 
-func (somebody) Finish(_ context.Context, callback, secret string, q url.Values) (engine.ProvidedUser, error) {
+func (somebody) Finish(_ context.Context, callback, secret string, q url.Values) (providers.ProvidedUser, error) {
 	if secret != "a secret; with = and &" || callback != q.Get("callback") {
-		return engine.ProvidedUser{}, errors.New("refused")
+		return providers.ProvidedUser{}, errors.New("refused")
 	}
-	return engine.ProvidedUser{Issuer: "https://id.example", Subject: q.Get("sub"), Username: "Ada@example.org", DisplayName: "Ada"}, nil
+	return providers.ProvidedUser{Issuer: "https://id.example", Subject: q.Get("sub"), Username: "Ada@example.org", DisplayName: "Ada"}, nil
 }
 
 // TestProvider signs in at a provider, with the path passed on by a proxy, removed, and without one.
@@ -103,11 +105,11 @@ func TestProviderStartByPost(t *testing.T) {
 
 func walkProviderLinks(t *testing.T, admin caller) {
 	ida, right := admin.n.user(t, "ida"), map[string]any{"current_password": "correct horse"}
-	want := engine.ProviderLink{Issuer: "https://id.example", Subject: "1"}
+	want := accounts.ProviderLink{Issuer: "https://id.example", Subject: "1"}
 	admin.do("PUT", "/admin/users/ida/provider", want).want(204)
 	admin.do("PUT", "/admin/users/ann/provider", want).refused(409, engine.CodeConflict)
-	var link engine.ProviderLink
-	var own engine.OwnProviderLink
+	var link accounts.ProviderLink
+	var own providers.OwnProviderLink
 	admin.do("GET", "/admin/users/ida/provider", nil).want(200).into(&link)
 	ida.do("GET", "/me/provider", nil).want(200).into(&own)
 	if link != want || !own.Linked || !own.Password {
@@ -121,10 +123,10 @@ func walkProviderLinks(t *testing.T, admin caller) {
 	}
 	admin.do("DELETE", "/admin/users/ida/provider", nil).want(204)
 
-	move := engine.ProviderMove{From: "https://old.example/", To: "https://id.example"}
+	move := providers.ProviderMove{From: "https://old.example/", To: "https://id.example"}
 	admin.do("POST", "/admin/provider/moves", move).want(204)
 	admin.do("POST", "/admin/provider/apply", nil).want(204) // nothing is held
-	var moves list[engine.ProviderMove]
+	var moves list[providers.ProviderMove]
 	if admin.do("GET", "/admin/provider/moves", nil).want(200).into(&moves); len(moves.Items) != 1 || moves.Items[0] != move {
 		t.Errorf("the moves are %+v", moves)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 )
 
 // A block changes the blocker's cached responses and their ETags at once, and nobody else's.
@@ -61,7 +62,7 @@ func TestActivityWithAttachmentsIsBounded(t *testing.T) {
 	}
 	all := 0
 	for path := "/activity?limit=50"; path != ""; {
-		var page engine.Activity
+		var page inbox.Activity
 		a := bob.do("GET", path, nil).want(200)
 		if a.into(&page); len(a.body) > 200<<10 {
 			t.Fatalf("a page has %d bytes", len(a.body))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
 
@@ -88,7 +89,7 @@ func (s *server) listRooms(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if err := seen.RecountAll(s.core, r.who.User, rooms); err != nil {
+	if err := seen.RecountAll(s.engine, r.who.User, rooms); err != nil {
 		return reply{}, err
 	}
 	return reply{status: http.StatusOK, body: roomList(feature.NewList(rooms, next)), links: listLink(filter, q.limit, next)}, nil
@@ -97,7 +98,7 @@ func (s *server) listRooms(r *request) (reply, error) {
 // joinedRooms returns a page of the caller's rooms, and the cursor of the next one.
 func (s *server) joinedRooms(who *engine.Identity, q roomListQuery) ([]engine.RoomView, string, error) {
 	rooms, next, err := feature.Fitted(q.limit, func(n int) ([]engine.RoomView, engine.ID, error) {
-		return s.core.RoomsInScope(who, q.afterRoom, n)
+		return s.engine.RoomsInScope(who, q.afterRoom, n)
 	})
 	if err != nil {
 		return nil, "", err
@@ -111,7 +112,7 @@ func (s *server) joinedRooms(who *engine.Identity, q roomListQuery) ([]engine.Ro
 // publicRooms is joinedRooms for the public ones.
 func (s *server) publicRooms(who *engine.Identity, q roomListQuery) ([]engine.RoomView, string, error) {
 	return feature.Fitted(q.limit, func(n int) ([]engine.RoomView, string, error) {
-		return s.engine.PublicRooms(who, q.after, n)
+		return rooms.PublicRooms(s.engine, who, q.after, n)
 	})
 }
 
@@ -120,7 +121,7 @@ func (s *server) getRoom(r *request, room engine.Room) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if err := seen.Recount(s.core, r.who.User, &v); err != nil {
+	if err := seen.Recount(s.engine, r.who.User, &v); err != nil {
 		return reply{}, err
 	}
 	return answer(v)

@@ -13,7 +13,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/validator"
 )
@@ -22,8 +21,7 @@ import (
 type server struct {
 	Config
 	engine     *engine.Engine
-	core       *core.Engine // the same, without the facade
-	public     *url.URL     // PublicURL; nil: unknown
+	public     *url.URL // PublicURL; nil: unknown
 	mux        *http.ServeMux
 	operations *http.ServeMux // only operations, to look up the methods of a path
 	gets       *http.ServeMux // the operations that the frame get may call
@@ -61,14 +59,14 @@ func New(c Config) (Handler, error) {
 		return nil, err
 	}
 	s := &server{
-		Config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), mux: http.NewServeMux(), operations: http.NewServeMux(),
+		Config: c, engine: c.Engine, mux: http.NewServeMux(), operations: http.NewServeMux(),
 		gets:      http.NewServeMux(),
 		requests:  newRequestIDs(),
 		budget:    inflight.New(),
 		exports:   newExports(&c),
 		strangers: make(chan struct{}, maxAnonymousWaits),
 	}
-	features.Install(s.core)
+	features.Install(s.engine)
 	s.tuned.Store(newTuned(&c, nil))
 	if s.public, err = parsePublicURL(c.PublicURL); err != nil {
 		return nil, err
@@ -83,7 +81,7 @@ func New(c Config) (Handler, error) {
 		}
 		return document, nil
 	})
-	s.validators, err = validator.New(s.core)
+	s.validators, err = validator.New(s.engine)
 	if err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 )
 
 // walkThreads asks a question, and finds the reply in its thread although the room has been read.
@@ -26,7 +27,7 @@ func walkThreads(t *testing.T, room string, ann, bob caller) {
 		t.Errorf("collapsed: %s", collapsed)
 	}
 	ann.do("GET", messages+"?collapsed=maybe", nil).refused(422, engine.CodeInvalidField)
-	var a engine.Activity
+	var a inbox.Activity
 	ann.do("GET", "/activity?limit=2", nil).want(200).into(&a)
 	if a.Items[0].Root.ID != root.ID || a.Items[1].Kind != "mention" || !a.Items[1].Unread || a.Rooms[0].Counts != (engine.Counts{Unread: 1, Mentions: 1}) {
 		t.Errorf("activity: %+v", a)

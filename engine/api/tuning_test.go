@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // guess signs in from an address, with a password that is nobody's.
@@ -33,8 +34,8 @@ func forwarded(proxy, client string) *http.Request {
 func TestI9AccountRate(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, c *Config) {
-		c.AccountRate = engine.Rate{PerSecond: 0.1, Burst: 3}
-		c.LoginRate = engine.Rate{PerSecond: 1, Burst: 100}
+		c.AccountRate = ratelimit.Rate{PerSecond: 0.1, Burst: 3}
+		c.LoginRate = ratelimit.Rate{PerSecond: 1, Burst: 100}
 	})
 	ann := n.user(t, "ann")
 	for _, name := range []string{"ann", "nobody", strings.Repeat("n", 3000)} {
@@ -66,9 +67,9 @@ func TestI9AccountRate(t *testing.T) {
 func TestTuneServer(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, c *Config) {
-		c.AccountRate = engine.Rate{PerSecond: 0.1, Burst: 1}
-		c.LoginRate = engine.Rate{PerSecond: 1, Burst: 100}
-		ec.UserRate = engine.Rate{PerSecond: 1, Burst: 50}
+		c.AccountRate = ratelimit.Rate{PerSecond: 0.1, Burst: 1}
+		c.LoginRate = ratelimit.Rate{PerSecond: 1, Burst: 100}
+		ec.UserRate = ratelimit.Rate{PerSecond: 1, Burst: 50}
 	})
 	ann := n.user(t, "ann")
 	policy := func() string {
@@ -91,7 +92,7 @@ func TestTuneServer(t *testing.T) {
 	n.guess(t, "192.0.2.1:1", "eve").refused(401, engine.CodeUnauthorized)
 
 	g := n.engine.Tuning()
-	g.UserRate = engine.Rate{PerSecond: 2, Burst: 10}
+	g.UserRate = ratelimit.Rate{PerSecond: 2, Burst: 10}
 	must(t, n.engine.Tune(g))
 	n.handler.Tune(tuning)
 	if got := policy(); got != `"writes";q=10;w=5` {

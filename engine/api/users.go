@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // profileChange is a change of your account. Absent fields stay as they are.
@@ -45,7 +46,7 @@ func (s *server) updateMe(r *request, b profileChange) (reply, error) {
 			return reply{}, err
 		}
 	}
-	u, token, receipt, err := s.engine.UpdateMe(r.Context(), r.who, engine.ProfileChange{
+	u, token, receipt, err := accounts.UpdateMe(r.Context(), s.engine, r.who, accounts.ProfileChange{
 		DisplayName: b.DisplayName, Password: b.Password, CurrentPassword: b.CurrentPassword, Agent: r.UserAgent(),
 	})
 	return reply{status: http.StatusOK, body: me{u, token}, receipt: receipt, signIn: token}, err

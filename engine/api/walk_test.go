@@ -9,8 +9,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
 	"github.com/klatch-chat/klatch/internal/testenv/calltest"
@@ -118,7 +118,7 @@ func walkCards(poll string, admin caller) {
 func walkAnimation(t *testing.T, n *node, room string, ann caller) {
 	var r struct{ ID engine.ID }
 	ann.do("GET", "/rooms/"+room, nil).want(200).into(&r)
-	id := previewtest.PostGIF(t, (*core.Engine)(n.engine), &engine.Identity{User: ann.user}, r.ID)
+	id := previewtest.PostGIF(t, n.engine, &engine.Identity{User: ann.user}, r.ID)
 	ann.raw("GET", basePath+"/messages/"+id.String()+"/animation", nil).want(200)
 }
 
@@ -133,7 +133,7 @@ func walkBots(t *testing.T, n *node, admin, ann caller) {
 	waiter := caller{t: t, n: n, name: "waiter", user: bot, token: made.Token}
 	waiter.do("POST", "/rooms/orders/join", nil).want(200)
 	waiter.do("PUT", "/me/commands", `{"commands":[]}`).want(204)
-	message := bottest.Serve(t, (*core.Engine)(n.engine), bot, room)
+	message := bottest.Serve(t, n.engine, bot, room)
 	ann.do("POST", "/rooms/orders/messages/"+message.String()+"/press", `{"value":"yes"}`).want(200)
 	ann.do("GET", "/rooms/orders/commands", nil).want(200)
 	ann.do("POST", "/rooms/orders/commands", `{"name":"status"}`).want(200)
@@ -141,7 +141,7 @@ func walkBots(t *testing.T, n *node, admin, ann caller) {
 }
 
 func walkCalls(t *testing.T, n *node, admin, ann, bob caller) {
-	e, room := (*core.Engine)(n.engine), ann.room("standup", false).ID
+	e, room := n.engine, ann.room("standup", false).ID
 	ann.do("GET", "/rooms/standup/call", nil).refused(409, engine.CodeConflict)
 	ann.do("POST", "/rooms/standup/meeting", nil).refused(409, engine.CodeConflict)
 	defer calltest.Start(t, e)()
@@ -158,7 +158,7 @@ func walkCalls(t *testing.T, n *node, admin, ann, bob caller) {
 
 // walkRetention makes the changes that the examples of these routes leave out.
 func walkRetention(t *testing.T, n *node, room string, admin caller) {
-	defer erasure.Start((*core.Engine)(n.engine), erasure.Config{}).Close()
+	defer erasure.Start(n.engine, erasure.Config{}).Close()
 	admin.do("POST", "/admin/retention/enable", map[string]any{"confirm": true}).want(200)
 	for i, path := range []string{"/admin/retention", "/admin/rooms/" + room + "/retention"} {
 		for _, confirm := range []bool{false, true} {
@@ -458,7 +458,7 @@ func walkCommunity(t *testing.T, n *node, admin, ann caller) {
 func checkAudit(t *testing.T, n *node) {
 	actions := map[string]bool{}
 	for after := (engine.ID{}); ; {
-		entries, next, err := n.engine.AuditLog(engine.TheOperator, after, 7)
+		entries, next, err := audit.List(n.engine, engine.TheOperator, after, 7)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,8 +17,9 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/guests"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -47,8 +48,8 @@ func TestGuestSeesNoStrangers(t *testing.T) {
 	t.Parallel()
 	w := newAppWalk(t, false)
 	w.guest = true
-	noError(t, w.engine.Tune(engine.Tuning{External: (*core.Engine)(w.engine).Tuning().External, Registration: engine.RegistrationClosed}))
-	_, err := (*core.Engine)(w.engine).Write(t.Context(), func(b *core.Batch) error { return guests.Set(b, w.customer.ID, core.ID{}, true, false) })
+	noError(t, w.engine.Tune(engine.Tuning{External: w.engine.Tuning().External, Registration: engine.RegistrationClosed}))
+	_, err := w.engine.Write(t.Context(), func(b *engine.Batch) error { return guests.Set(b, w.customer.ID, engine.ID{}, true, false) })
 	noError(t, err)
 	if leaks := w.run(); len(leaks) > 0 {
 		t.Errorf("%d leaks:\n%s", len(leaks), strings.Join(leaks, "\n"))
@@ -91,9 +92,9 @@ func newAppWalk(t *testing.T, appMode bool) *appWalk {
 	w.other = w.signIn(`{"Username":"sub-zq","PreferredUsername":"zqbuyer","DisplayName":"Zqelda Zqones"}`)
 	w.support = w.signIn(`{"Username":"support"}`)
 	room := func(key string, owner account) engine.ID {
-		r, _, err := w.engine.AdminCreateRoom(ctx, engine.TheOperator, owner.ID, engine.NewRoom{Key: key, Title: key + " title", Private: true})
+		r, _, err := roomadmin.AdminCreateRoom(ctx, w.engine, engine.TheOperator, owner.ID, rooms.NewRoom{Key: key, Title: key + " title", Private: true})
 		noError(t, err)
-		_, err = w.engine.AdminSetMember(ctx, engine.TheOperator, r.ID, w.support.ID, engine.RoleMember)
+		_, err = roomadmin.AdminSetMember(ctx, w.engine, engine.TheOperator, r.ID, w.support.ID, engine.RoleMember)
 		noError(t, err)
 		return r.ID
 	}
@@ -179,7 +180,7 @@ func (w *appWalk) compare(name string, call func(references) (request, response 
 			w.calls++
 			request, response := call(refs)
 			if w.guest && strings.Contains(name, "leave") { // which a guest may
-				_, err := w.engine.AdminSetMember(w.t.Context(), engine.TheOperator, w.own, w.customer.ID, engine.RoleOwner)
+				_, err := roomadmin.AdminSetMember(w.t.Context(), w.engine, engine.TheOperator, w.own, w.customer.ID, engine.RoleOwner)
 				noError(w.t, err)
 			}
 			for _, sent := range []string{refs.user, refs.room, refs.message, refs.prefix} {

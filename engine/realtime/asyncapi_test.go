@@ -73,7 +73,7 @@ func coreServerTypes() []string {
 // serverTypes finds in the source every literal that a frame's Type is given.
 func serverTypes(t *testing.T) []string {
 	types := map[string]bool{typeAck: true, typeError: true, typePong: true}
-	files, err := filepath.Glob("../../internal/core/*.go")
+	files, err := filepath.Glob("../*.go")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no source of the engine: %v", err)
 	}

@@ -8,11 +8,12 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 )
 
 func (n *node) ban(b engine.Ban) {
 	n.t.Helper()
-	if _, err := n.engine.Ban(context.Background(), engine.TheOperator, b); err != nil {
+	if _, err := bans.Ban(context.Background(), n.engine, engine.TheOperator, b); err != nil {
 		n.t.Fatal(err)
 	}
 }
@@ -46,7 +47,7 @@ func TestI9BannedAddress(t *testing.T) {
 		if resp.StatusCode != http.StatusForbidden || !strings.Contains(body.String(), "floods") {
 			t.Errorf("I9: a banned address is answered %s", body)
 		}
-		if _, err := n.engine.Unban(context.Background(), engine.TheOperator, engine.Ban{Network: "127.0.0.1"}); err != nil {
+		if _, err := bans.Unban(context.Background(), n.engine, engine.TheOperator, engine.Ban{Network: "127.0.0.1"}); err != nil {
 			t.Fatal(err)
 		}
 		n.raw(f).hello(ann, "")

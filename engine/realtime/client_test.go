@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // TestGoClient: every call of the Go client, in both formats, has its typed
@@ -44,7 +45,7 @@ func TestGoClient(t *testing.T) {
 	})
 }
 
-func clientChanges(ctx context.Context, t *testing.T, a, b *seen, id string) {
+func clientChanges(ctx context.Context, t *testing.T, a, b *recorded, id string) {
 	t.Helper()
 	if _, err := a.Edit(ctx, id, "better"); err != nil {
 		t.Fatal(err)
@@ -75,7 +76,7 @@ func clientChanges(ctx context.Context, t *testing.T, a, b *seen, id string) {
 	b.next(t, client.TypeMessageDeleted, 1)
 }
 
-func clientSignals(ctx context.Context, t *testing.T, a, b *seen, id, bob string) {
+func clientSignals(ctx context.Context, t *testing.T, a, b *recorded, id, bob string) {
 	t.Helper()
 	if _, err := b.Read(ctx, "lobby", id); err != nil {
 		t.Fatal(err)
@@ -95,7 +96,7 @@ func clientSignals(ctx context.Context, t *testing.T, a, b *seen, id, bob string
 	}
 }
 
-func clientRefusals(ctx context.Context, t *testing.T, a *seen) {
+func clientRefusals(ctx context.Context, t *testing.T, a *recorded) {
 	t.Helper()
 	_, err := a.Post(ctx, client.Post{Room: "lobby", Body: strings.Repeat("x", 20_000)})
 	if !errors.Is(err, &client.Error{Code: "too_large"}) {
@@ -134,7 +135,7 @@ func TestGoClientEnds(t *testing.T) {
 		}
 		n.post(ann, room, "after")
 		c.next(t, client.TypeMessage, 2)
-		if _, err := n.engine.Logout(testContext(t), ann.who); err != nil {
+		if _, err := accounts.Logout(testContext(t), n.engine, ann.who); err != nil {
 			t.Fatal(err)
 		}
 		<-c.Done()

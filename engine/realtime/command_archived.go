@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 const maxArchived = 200 // rooms that one frame names
@@ -45,5 +44,5 @@ func (c *connection) subscribe(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return done(f, core.Subscribe(s, rooms))
+	return done(f, engine.Subscribe(s, rooms))
 }

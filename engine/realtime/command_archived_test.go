@@ -12,7 +12,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -38,20 +37,20 @@ func openDesk(n *node, closed int) *desk {
 
 // turnOver opens some tickets, and closes the oldest.
 func (d *desk) turnOver(count int) {
-	_, err := d.fixture.Write(d.t.Context(), func(b *core.Batch) (err error) {
+	_, err := d.fixture.Write(d.t.Context(), func(b *engine.Batch) (err error) {
 		for range count {
 			d.tickets++
 			key := fmt.Sprint("ticket-", d.tickets)
-			room, created := core.DerivedID("room key", key), &core.RoomCreated{Name: key, Private: true}
+			room, created := engine.DerivedID("room key", key), &engine.RoomCreated{Name: key, Private: true}
 			for _, p := range d.people {
-				created.Members = append(created.Members, core.MemberRole{User: p.ID, Role: core.RoleMember})
+				created.Members = append(created.Members, engine.MemberRole{User: p.ID, Role: engine.RoleMember})
 			}
-			err = core.FirstError(err,
-				b.Append(&core.Event{Kind: core.KindRoomCreated, Room: room, Payload: created}),
-				core.RoomKeys.SetIn(b, core.OfRoom(room), "", core.RoomKey{Key: key}),
-				b.Append(&core.Event{Kind: core.KindPosted, Room: room, User: d.people[0].ID, Payload: &core.Posted{Body: "Where is my parcel?"}}))
+			err = engine.FirstError(err,
+				b.Append(&engine.Event{Kind: engine.KindRoomCreated, Room: room, Payload: created}),
+				engine.RoomKeys.SetIn(b, engine.OfRoom(room), "", engine.RoomKey{Key: key}),
+				b.Append(&engine.Event{Kind: engine.KindPosted, Room: room, User: d.people[0].ID, Payload: &engine.Posted{Body: "Where is my parcel?"}}))
 			if d.open = append(d.open, room); len(d.open) > openTickets {
-				err = core.FirstError(err, b.Append(&core.Event{Kind: core.KindRoomArchived, Room: d.open[0], Payload: &core.RoomArchived{Archived: true}}))
+				err = engine.FirstError(err, b.Append(&engine.Event{Kind: engine.KindRoomArchived, Room: d.open[0], Payload: &engine.RoomArchived{Archived: true}}))
 				d.open = d.open[1:]
 			}
 		}
@@ -83,7 +82,7 @@ func TestHelloWithArchived(t *testing.T) {
 	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		d := openDesk(newNode(t), 500)
-		closed := core.DerivedID("room key", "ticket-1").String()
+		closed := engine.DerivedID("room key", "ticket-1").String()
 		for rooms, hello := range map[int]fields{550: {}, 50: {"archived": []any{}}, 51: {"archived": []any{closed}}} {
 			r := d.raw(f)
 			hello["type"], hello["token"] = "hello", d.people[1].token

@@ -36,7 +36,7 @@ func withFeatures(all map[string]*clientFrame) map[string]*clientFrame {
 }
 
 func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err error) {
-	call := &feature.Call{Engine: c.handler.core, Who: f.who}
+	call := &feature.Call{Engine: c.handler.engine, Who: f.who}
 	if op.TakesMessage() {
 		call.Room, call.Message, err = c.target(f)
 	} else if op.TakesRoom() {

@@ -7,9 +7,9 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -18,7 +18,7 @@ func TestGetCachesThreadsOnlyForCrowds(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, nodeConfig{})
 	rest := n.serveAPI(api.Config{})
-	e := (*core.Engine)(n.engine)
+	e := n.engine
 	ann := n.register("ann")
 	room := n.room("hall", ann)
 	root := callHTTP(t, rest, ann.token, "POST", "/api/v1/rooms/hall/messages", `{"body":"Tea?"}`)["body"].(fields)["id"]
@@ -27,7 +27,7 @@ func TestGetCachesThreadsOnlyForCrowds(t *testing.T) {
 	openTwice := func() api.Stats {
 		for range 2 {
 			want(t, r.get(fmt.Sprint("/rooms/hall/messages/", root, "/replies"))[0], fields{"status": int64(200)})
-			core.WaitForParts(e)
+			engine.WaitForParts(e)
 		}
 		return rest.Stats()
 	}
@@ -35,7 +35,7 @@ func TestGetCachesThreadsOnlyForCrowds(t *testing.T) {
 	if small.Bypassed != 2 || small.Hits+small.Misses != 0 {
 		t.Errorf("in a small room: %+v", small)
 	}
-	for i := range core.PresenceLimit {
+	for i := range engine.PresenceLimit {
 		n.fixture.AddBot(fmt.Sprint("bot", i), room)
 	}
 	large := openTwice()
@@ -62,7 +62,7 @@ func TestGetIsNeverStale(t *testing.T) {
 	for i, a := range people {
 		sessions = append(sessions, n.raw(client.JSON))
 		sessions[i].hello(a, "")
-		eventually(t, "presence", func() bool { return (*core.Engine)(n.engine).StatusOf(a.ID) == core.Online })
+		eventually(t, "presence", func() bool { return n.engine.StatusOf(a.ID) == engine.Online })
 	}
 	ids := []any{call(people[0], "POST", room+"/messages", `{"body":"first"}`)["body"].(fields)["id"]}
 	done := map[int]bool{}

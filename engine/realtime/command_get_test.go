@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 func (r *raw) get(paths ...string) (responses []fields) {
@@ -217,8 +218,8 @@ func TestGetHasTheRateOfReads(t *testing.T) {
 	n := newNode(t)
 	ann := n.register("ann")
 	n.room("lobby", ann)
-	n.engine.Writes().SetRate(engine.Rate{PerSecond: 0.001, Burst: 2}) // hello and a post
-	rest := n.serveAPI(api.Config{Tuning: api.Tuning{ReadRate: engine.Rate{PerSecond: 0.001, Burst: 5}}})
+	n.engine.Writes().SetRate(ratelimit.Rate{PerSecond: 0.001, Burst: 2}) // hello and a post
+	rest := n.serveAPI(api.Config{Tuning: api.Tuning{ReadRate: ratelimit.Rate{PerSecond: 0.001, Burst: 5}}})
 	r := n.raw(client.JSON)
 	r.hello(ann, "")
 	for range 4 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/people"
 )
 
 func (c *connection) history(f *frame) (any, error) {
@@ -28,7 +29,7 @@ func (c *connection) history(f *frame) (any, error) {
 	if page.Items == nil {
 		page.Items = []engine.Message{} // an array in every format, never null
 	}
-	users, err := c.handler.core.UsersIn(f.who, room, engine.AuthorsOf(page.Items))
+	users, err := c.handler.engine.UsersIn(f.who, room, people.AuthorsOf(page.Items))
 	if err != nil {
 		return nil, err
 	}

@@ -6,9 +6,9 @@ import (
 )
 
 func (c *connection) listen(f *frame) (any, error) {
-	err := interactions.MayListen(c.handler.core, c.who)
+	err := interactions.MayListen(c.handler.engine, c.who)
 	if err == nil && c.listener == nil {
-		c.listener = interactions.Listen(c.handler.core, c.who, c.sendInteraction)
+		c.listener = interactions.Listen(c.handler.engine, c.who, c.sendInteraction)
 	}
 	return done(f, err)
 }
@@ -29,7 +29,7 @@ func (c *connection) answerInteraction(f *frame) (any, error) {
 		return nil, err
 	}
 	if c.listener == nil {
-		return done(f, interactions.MayListen(c.handler.core, c.who))
+		return done(f, interactions.MayListen(c.handler.engine, c.who))
 	}
 	var body string
 	if f.Body != nil {

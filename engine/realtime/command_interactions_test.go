@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // A bot answers on every protocol, also when it has used up its rate.
@@ -42,7 +42,7 @@ func interacting(t *testing.T, format client.Format) []*raw {
 	want(t, i["user"].(fields), fields{"id": ann.ID.String()})
 	want(t, presser.call(1, fields{"type": "typing", "room": "shop"}), fields{"type": "ack"})
 
-	h.engine.Writes().SetRate(engine.Rate{PerSecond: 0.001, Burst: 1})
+	h.engine.Writes().SetRate(ratelimit.Rate{PerSecond: 0.001, Burst: 1})
 	idle.call(1, fields{"type": "answer", "id": i["id"], "body": "Not mine"})
 	answer := fields{"type": "answer", "id": i["id"], "body": "Green"}
 	want(t, r.call(3, answer), fields{"type": "ack"})

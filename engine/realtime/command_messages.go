@@ -35,7 +35,7 @@ func (c *connection) stream(f *frame) (engine.ID, error) {
 	if err != nil {
 		return id, err
 	}
-	return id, c.handler.core.CheckWriter(c.who, id, f.Writer)
+	return id, c.handler.engine.CheckWriter(c.who, id, f.Writer)
 }
 
 func (c *connection) append(f *frame) (any, error) {
@@ -45,7 +45,7 @@ func (c *connection) append(f *frame) (any, error) {
 	}
 	length, err := c.handler.engine.Append(context.Background(), c.who, engine.ID{}, id, string(f.Text), f.Offset)
 	if err == nil {
-		c.handler.core.HoldStream(id, &c.writer)
+		c.handler.engine.HoldStream(id, &c.writer)
 	}
 	if err != nil || f.Ref == nil {
 		return nil, err
@@ -105,9 +105,9 @@ func (c *connection) read(f *frame) (any, error) {
 	// out gets one even without a ref.
 	_, socketIO := c.link.(*socketIOLink)
 	if s := c.session.Load(); s != nil && f.Ref == nil && (socketIO || c.directMarkers) {
-		return nil, c.handler.core.MoveMarkerSoon(s, room, id, keepMark)
+		return nil, c.handler.engine.MoveMarkerSoon(s, room, id, keepMark)
 	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
-		return c.handler.core.MoveMarker(ctx, c.who, room, id, keepMark)
+		return c.handler.engine.MoveMarker(ctx, c.who, room, id, keepMark)
 	})
 }

@@ -7,7 +7,7 @@ import (
 // post hands a message to the engine, and another goroutine answers. While postsAtOnce
 // posts are being committed it waits. Then no frame is read, and TCP slows the client down.
 func (c *connection) post(f *frame) (any, error) {
-	if err := c.handler.core.AdmitPost(); err != nil {
+	if err := c.handler.engine.AdmitPost(); err != nil {
 		return nil, err
 	}
 	room, err := c.room(f)
@@ -52,7 +52,7 @@ func (c *connection) post(f *frame) (any, error) {
 			return
 		}
 		if m.Stream == engine.StreamOpen {
-			c.handler.core.HoldStream(m.ID, &c.writer)
+			c.handler.engine.HoldStream(m.ID, &c.writer)
 		}
 		c.link.tell(ref, &postAck{typeAck, ref, m.ID, m.At, receipt.Cursor(), receipt.Durability})
 	})

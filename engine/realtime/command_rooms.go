@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 func (c *connection) join(f *frame) (any, error) {
@@ -13,7 +14,7 @@ func (c *connection) join(f *frame) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
 	defer cancel()
-	view, receipt, err := c.handler.engine.Join(ctx, c.who, room)
+	view, receipt, err := rooms.Join(ctx, c.handler.engine, c.who, room)
 	if err != nil {
 		return nil, err
 	}
@@ -26,6 +27,6 @@ func (c *connection) leave(f *frame) (any, error) {
 		return nil, err
 	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
-		return c.handler.engine.Leave(ctx, c.who, room)
+		return rooms.Leave(ctx, c.handler.engine, c.who, room)
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/search"
 )
 
 // searchAck is the response to search, newest message first. A page may be short or empty although
@@ -25,7 +26,7 @@ func (c *connection) search(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := engine.SearchRequest{Text: f.Query, Limit: limit, TimeZone: f.TimeZone, Language: f.Language}
+	in := search.SearchRequest{Text: f.Query, Limit: limit, TimeZone: f.TimeZone, Language: f.Language}
 	if f.UTCOffset != 0 {
 		in.Zone = time.FixedZone("", f.UTCOffset*60)
 	}
@@ -34,7 +35,7 @@ func (c *connection) search(f *frame) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
 	defer cancel()
-	page, err := c.handler.engine.Search(ctx, f.who, in)
+	page, err := search.Messages(ctx, c.handler.engine, f.who, in)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 )
 
 // threadAck is the response to thread.
@@ -18,7 +19,7 @@ type threadAck struct {
 type activityAck struct {
 	Type string `json:"type"`
 	Ref  *int64 `json:"ref,omitempty" schema:"FrameRef"`
-	engine.Activity
+	inbox.Activity
 }
 
 func (c *connection) thread(f *frame) (any, error) {
@@ -26,7 +27,7 @@ func (c *connection) thread(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	state, err := c.handler.engine.ThreadState(f.who, room, root)
+	state, err := seen.ThreadState(c.handler.engine, f.who, room, root)
 	return &threadAck{typeAck, f.Ref, state}, err
 }
 
@@ -46,7 +47,7 @@ func (c *connection) readThread(f *frame) (any, error) {
 		return nil, err
 	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
-		return c.handler.engine.ReadThread(ctx, c.who, room, reply)
+		return seen.ReadThread(ctx, c.handler.engine, c.who, room, reply)
 	})
 }
 
@@ -61,6 +62,6 @@ func (c *connection) activity(f *frame) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.handler.config.WriteTimeout)
 	defer cancel()
-	a, err := inbox.SelectActivity(ctx, c.handler.core, c.who, f.After, limit, inbox.ActivityOptions{Brief: f.Brief, OnlyOpen: c.selective})
+	a, err := inbox.SelectActivity(ctx, c.handler.engine, c.who, f.After, limit, inbox.ActivityOptions{Brief: f.Brief, OnlyOpen: c.selective})
 	return &activityAck{typeAck, f.Ref, a}, err
 }

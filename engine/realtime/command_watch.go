@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // watchList is what a client has on screen, by id. What the user may not see is ignored.
@@ -19,7 +18,7 @@ type watchList struct {
 	WatchedSignals bool `json:"watched_signals,omitempty"` // signals then arrive only from the rooms in rooms
 }
 
-func (w *watchList) parse() (*core.Watch, error) {
+func (w *watchList) parse() (*engine.Watch, error) {
 	var ids [3][]engine.ID
 	for i, list := range [][]string{w.Rooms, w.Members, w.Users} {
 		ids[i] = make([]engine.ID, len(list))
@@ -30,7 +29,7 @@ func (w *watchList) parse() (*core.Watch, error) {
 			}
 		}
 	}
-	watch, err := core.NewWatch(ids[0], ids[1], ids[2])
+	watch, err := engine.NewWatch(ids[0], ids[1], ids[2])
 	if err == nil {
 		watch.SlowCounts, watch.Details = w.SlowCounts, w.Details
 		watch.WatchedSignals = w.WatchedSignals
@@ -39,7 +38,7 @@ func (w *watchList) parse() (*core.Watch, error) {
 }
 
 // FirstWatch returns the watch of hello or auth, if it has one. The engine calls it if the session may watch.
-func (c *connection) FirstWatch() *core.Watch {
+func (c *connection) FirstWatch() *engine.Watch {
 	w := c.sessionOpening.Load().watch
 	c.watches = w != nil
 	return w
@@ -64,5 +63,5 @@ func (c *connection) watch(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return done(f, core.SetWatch(s, w))
+	return done(f, engine.SetWatch(s, w))
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // watching speaks the frames of a watching session in a large room, and returns the connections.
@@ -35,7 +34,7 @@ func watching(t *testing.T, f client.Format) []*raw {
 	want(t, b.next("message_details")["quotes"].([]any)[0].(fields), fields{"id": id})
 	want(t, b.call(2, fields{"type": "subscribe", "archived": []any{hall}}), fields{"type": "ack"})
 	want(t, b.call(3, fields{"type": "cancel", "paths": []any{"/me"}}), fields{"type": "ack"})
-	_, err := (*core.Engine)(n.engine).Write(t.Context(), func(batch *core.Batch) (err error) {
+	_, err := n.engine.Write(t.Context(), func(batch *engine.Batch) (err error) {
 		for _, m := range members[2:30] {
 			err = errors.Join(err, batch.Append(&engine.Event{Kind: engine.KindUserUpdated, User: m.ID, Payload: &engine.UserUpdated{DisplayName: new("New")}}))
 		}

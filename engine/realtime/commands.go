@@ -33,7 +33,7 @@ func (c *connection) run(f *frame) (any, error) {
 		return nil, unknownType(f.Type)
 	}
 	var err error
-	if f.who, err = declared.access.Admit(context.Background(), c.handler.core, c.who); err != nil {
+	if f.who, err = declared.access.Admit(context.Background(), c.handler.engine, c.who); err != nil {
 		return nil, err
 	}
 	if declared.name == typePost || declared.name == typeGet { // the engine and the API measure these

@@ -7,7 +7,6 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/interactions"
 )
 
@@ -40,7 +39,7 @@ type link interface {
 type connection struct {
 	sessionOpening atomic.Pointer[sessionOpening] // nil once Connect has returned
 	session        atomic.Pointer[engine.Session] // nil until then, and if it failed
-	writer         core.WriterConn
+	writer         engine.WriterConn
 
 	// Set before the first frame is handled, and only read afterwards.
 	link link

@@ -9,6 +9,10 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/community"
+	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // TestContract holds every frame of the contract, in both formats.
@@ -117,17 +121,17 @@ func (c conversation) streaming() {
 }
 
 func (c conversation) community() {
-	_, err := c.n.engine.ChangeCommunity(testContext(c.t), engine.TheOperator, engine.CommunityChange{Name: new("Chess club")})
+	_, err := community.ChangeCommunity(testContext(c.t), c.n.engine, engine.TheOperator, community.CommunityChange{Name: new("Chess club")})
 	noError(c.t, err)
 	c.b.next("community_changed")
-	_, err = c.n.engine.SetEmoji(testContext(c.t), engine.TheOperator, "party", engine.StoredFile{Hash: engine.FileHash{1}, Size: 1})
+	_, err = community.SetEmoji(testContext(c.t), c.n.engine, engine.TheOperator, "party", engine.StoredFile{Hash: engine.FileHash{1}, Size: 1})
 	noError(c.t, err)
 	c.b.next("emoji_changed")
 }
 
 func (c conversation) blocking() {
 	for _, blocked := range []bool{true, false} {
-		_, err := c.n.engine.Block(testContext(c.t), &engine.Identity{User: c.bob.ID}, c.ann.ID, blocked)
+		_, err := people.Block(testContext(c.t), c.n.engine, &engine.Identity{User: c.bob.ID}, c.ann.ID, blocked)
 		noError(c.t, err)
 		want(c.t, c.b.next("block_changed"), fields{"id": c.ann.ID.String(), "blocked": blocked})
 	}
@@ -196,7 +200,7 @@ func (c conversation) fleeting(id string) {
 
 func (c conversation) naming() {
 	name := "Bobby"
-	if _, _, _, err := c.n.engine.UpdateMe(testContext(c.t), c.bob.who, engine.ProfileChange{DisplayName: &name}); err != nil {
+	if _, _, _, err := accounts.UpdateMe(testContext(c.t), c.n.engine, c.bob.who, accounts.ProfileChange{DisplayName: &name}); err != nil {
 		c.t.Fatal(err)
 	}
 	want(c.t, c.a.next("user_updated"), fields{"id": c.bob.ID.String(), "username": "bob", "display_name": name})
@@ -211,13 +215,13 @@ func (c conversation) leaving() {
 // rooms are made, changed and deleted by REST; the sessions hear of it.
 func (c conversation) rooms() {
 	ctx := testContext(c.t)
-	v, _, err := c.n.engine.CreateRoom(ctx, c.ann.who, engine.NewRoom{Name: "plans"})
+	v, _, err := rooms.CreateRoom(ctx, c.n.engine, c.ann.who, rooms.NewRoom{Name: "plans"})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	c.a.find("the new room", func(f fields) bool { return f["type"] == "room_created" && f["name"] == "plans" })
 	topic := "what to do"
-	if _, _, err := c.n.engine.UpdateRoom(ctx, c.ann.who, v.ID, engine.RoomChange{Topic: &topic}); err != nil {
+	if _, _, err := rooms.UpdateRoom(ctx, c.n.engine, c.ann.who, v.ID, engine.RoomChange{Topic: &topic}); err != nil {
 		c.t.Fatal(err)
 	}
 	want(c.t, c.a.next("room_updated"), fields{"id": v.ID.String(), "topic": topic, "name": "plans"})
@@ -228,7 +232,7 @@ func (c conversation) rooms() {
 	_, _, err = c.n.engine.Expire(ctx, v.ID, old.At+1)
 	noError(c.t, err)
 	want(c.t, c.a.next("messages_expired"), fields{"room": v.ID.String()})
-	if _, err := c.n.engine.DeleteRoom(ctx, c.ann.who, v.ID); err != nil {
+	if _, err := rooms.DeleteRoom(ctx, c.n.engine, c.ann.who, v.ID); err != nil {
 		c.t.Fatal(err)
 	}
 	want(c.t, c.a.next("room_deleted"), fields{"id": v.ID.String(), "room": v.ID.String()})

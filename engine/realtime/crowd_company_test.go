@@ -12,7 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
@@ -38,17 +38,17 @@ const (
 type crowdPage struct {
 	account
 	view    string
-	watch   *core.Watch
-	session *core.Session
+	watch   *engine.Watch
+	session *engine.Session
 
 	mu     sync.Mutex
 	frames []string
 }
 
-func (p *crowdPage) FirstWatch() *core.Watch      { return p.watch }
-func (*crowdPage) DirectMarkersOnly() bool        { return true }
-func (*crowdPage) Drained(context.Context) error  { return nil }
-func (p *crowdPage) Close(core.CloseCode, string) { p.Send([]byte("close")) }
+func (p *crowdPage) FirstWatch() *engine.Watch      { return p.watch }
+func (*crowdPage) DirectMarkersOnly() bool          { return true }
+func (*crowdPage) Drained(context.Context) error    { return nil }
+func (p *crowdPage) Close(engine.CloseCode, string) { p.Send([]byte("close")) }
 
 func (p *crowdPage) Send(frame []byte) {
 	p.mu.Lock()
@@ -80,7 +80,7 @@ func newCompany(t *testing.T, picture []byte, size int) *company {
 	h := newHouseOf(t, picture, nodeConfig{pipes: pipenet.Listen(), memory: 256 << 20}) // evictions are random, and a miss counts more reads
 	c := &company{scene: &scene{house: h, t: t, kind: "public", author: h.people["author"]}, costs: map[string]crowdCost{}}
 	for i := range size + 1 {
-		c.pages = append(c.pages, &crowdPage{account: h.register(fmt.Sprint("person", i)), view: []string{viewRoom, viewNothing}[i%2], watch: &core.Watch{}})
+		c.pages = append(c.pages, &crowdPage{account: h.register(fmt.Sprint("person", i)), view: []string{viewRoom, viewNothing}[i%2], watch: &engine.Watch{}})
 		c.open(c.pages[i], "")
 	}
 	c.pages[size].view = viewOutside
@@ -125,24 +125,24 @@ func (c *company) replaceRoom() {
 	c.room, c.poll = c.fixture.AddRoom(c.fresh("room"), c.as("owner")), engine.ID{}
 	c.intact = must(c.store.Room(c.room))
 	c.intact.Members = 0
-	c.forAll(func(b *core.Batch, p *crowdPage) error { return b.SetRole(c.room, p.ID, engine.RoleMember, p.ID) })
+	c.forAll(func(b *engine.Batch, p *crowdPage) error { return b.SetRole(c.room, p.ID, engine.RoleMember, p.ID) })
 	rooms := []engine.ID{c.room, c.lobby}
-	watches := map[string]*core.Watch{
-		viewRoom:    must(core.NewWatch(rooms, rooms, []engine.ID{c.people["member"].ID, c.author.ID})),
+	watches := map[string]*engine.Watch{
+		viewRoom:    must(engine.NewWatch(rooms, rooms, []engine.ID{c.people["member"].ID, c.author.ID})),
 		viewNothing: {}, viewOutside: {Rooms: rooms, Members: rooms},
 	}
 	for _, p := range c.pages {
 		p.watch = watches[p.view]
 		p.watch.Details = true
-		noError(c.t, core.SetWatch(p.session, p.watch))
+		noError(c.t, engine.SetWatch(p.session, p.watch))
 	}
 }
 
 // forAll writes something for each member, in one batch.
-func (c *company) forAll(write func(*core.Batch, *crowdPage) error) {
-	_, err := c.fixture.Write(c.t.Context(), func(b *core.Batch) (err error) {
+func (c *company) forAll(write func(*engine.Batch, *crowdPage) error) {
+	_, err := c.fixture.Write(c.t.Context(), func(b *engine.Batch) (err error) {
 		for _, p := range c.members() {
-			err = core.FirstError(err, write(b, p))
+			err = engine.FirstError(err, write(b, p))
 		}
 		return err
 	})
@@ -162,12 +162,12 @@ func (c *company) fillPoll() {
 	c.postPoll()
 	c.request(c.rest, c.author.token, "PUT", c.pollPath()+"/poll/vote", `{"options":[0]}`)
 	first := must(c.store.MessageRecords(c.room, c.poll, "message.poll"))[0]
-	c.forAll(func(b *core.Batch, p *crowdPage) error {
+	c.forAll(func(b *engine.Batch, p *crowdPage) error {
 		vote := first
 		vote.Key = p.ID.String()
-		return core.FirstError(
-			b.Append(&core.Event{Kind: core.KindRecordSet, Room: c.room, Payload: &vote}),
-			b.Append(&core.Event{Kind: core.KindReacted, Room: c.room, User: p.ID, Payload: &core.Reacted{Message: c.poll, Emoji: "👍"}}))
+		return engine.FirstError(
+			b.Append(&engine.Event{Kind: engine.KindRecordSet, Room: c.room, Payload: &vote}),
+			b.Append(&engine.Event{Kind: engine.KindReacted, Room: c.room, User: p.ID, Payload: &engine.Reacted{Message: c.poll, Emoji: "👍"}}))
 	})
 }
 
@@ -181,7 +181,7 @@ func (c *company) call(p permission) {
 	}
 	if c.caller.token != "" { // some calls need a recent sign-in, and some end all others
 		var err error
-		_, c.caller.token, err = c.engine.Login(c.t.Context(), c.caller.Username, "correct horse", "")
+		_, c.caller.token, err = accounts.Login(c.t.Context(), c.engine, c.caller.Username, "correct horse", "")
 		noError(c.t, err)
 	}
 	c.chooseMessage(p)

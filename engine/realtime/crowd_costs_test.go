@@ -11,7 +11,6 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
@@ -177,8 +176,8 @@ func kindOf(frame string) string {
 }
 
 // frameClasses has the declared class of each type of frame.
-var frameClasses = func() map[string]core.NoticeClass {
-	classes := map[string]core.NoticeClass{}
+var frameClasses = func() map[string]engine.NoticeClass {
+	classes := map[string]engine.NoticeClass{}
 	for _, f := range serverFrames {
 		classes[f.name] = f.class
 	}
@@ -197,33 +196,33 @@ var frameClasses = func() map[string]core.NoticeClass {
 func (a arrivals) fault(view, who string) string {
 	administers := who == "administrator" || who == "operator"
 	moderates := administers || who == "moderator" || who == "owner"
-	classOf := func(frame string) core.NoticeClass {
+	classOf := func(frame string) engine.NoticeClass {
 		if kindOf(frame) == "room_updated" && !moderates { // the number of members
-			return core.Folded
+			return engine.Folded
 		}
 		if kindOf(frame) == "user_updated" && !moderates { // it is prompt only in small rooms
-			return core.Passing
+			return engine.Passing
 		}
 		return frameClasses[kindOf(frame)]
 	}
 	var earlier []string
 	for when, frames := range a {
-		sharesWrite := slices.ContainsFunc(frames, func(f string) bool { return classOf(f) == core.Prompt })
+		sharesWrite := slices.ContainsFunc(frames, func(f string) bool { return classOf(f) == engine.Prompt })
 		for _, f := range frames {
 			switch class := classOf(f); {
 			case class == 0:
 				return "a frame without a class"
 			case view == viewOutside && !administers: // anybody can own a room
 				return "a frame that does not concern it"
-			case class == core.Prompt && !moderates && !slices.Contains(crowdFrames, kindOf(f)):
+			case class == engine.Prompt && !moderates && !slices.Contains(crowdFrames, kindOf(f)):
 				return "a prompt frame that is not in crowdFrames"
-			case class == core.Passing && view == viewNothing:
+			case class == engine.Passing && view == viewNothing:
 				return "a passing frame"
-			case class == core.Folded && slices.Contains(earlier, f):
+			case class == engine.Folded && slices.Contains(earlier, f):
 				return "a subject twice"
-			case class == core.Folded && !sharesWrite && (when == atOnce || when == atTimer && view == viewNothing):
+			case class == engine.Folded && !sharesWrite && (when == atOnce || when == atTimer && view == viewNothing):
 				return "a folded frame too early"
-			case class == core.Folded && when == atCheckpoint && view == viewRoom:
+			case class == engine.Folded && when == atCheckpoint && view == viewRoom:
 				return "a folded frame too late"
 			}
 			earlier = append(earlier, f)

@@ -2,7 +2,6 @@ package realtime
 
 import (
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/interactions"
 )
@@ -52,7 +51,7 @@ var clientFrames = []clientFrame{
 // serverFrame is a type of frame that the server sends, other than ack.
 type serverFrame struct {
 	name      string
-	class     core.NoticeClass
+	class     engine.NoticeClass
 	watching  bool // only watching sessions receive it
 	listening bool // only connections that have sent listen receive it
 	payload   any
@@ -62,41 +61,41 @@ type serverFrame struct {
 }
 
 var serverFrames = []serverFrame{
-	{name: "ready", class: core.Prompt, payload: engine.Ready{}},
-	{name: "first_room", class: core.Prompt, payload: core.FirstRoom{}},
-	{name: typeError, class: core.Prompt, payload: errorFrame{}},
-	{name: typePong, class: core.Prompt, payload: pongFrame{}},
-	{name: "message", class: core.Prompt, payload: engine.MessageNotice{}},
-	{name: "message_edited", class: core.Prompt, payload: engine.MessageEdited{}},
-	{name: "message_data", class: core.Prompt, payload: engine.MessageData{}},
-	{name: "delta", class: core.Prompt, payload: engine.DeltaNotice{}},
-	{name: "message_deleted", class: core.Prompt, payload: engine.MessageDeleted{}},
-	{name: "thread_updated", class: core.Prompt, payload: engine.ThreadUpdated{}},
-	{name: "thread_changed", class: core.Prompt, payload: engine.ThreadChanged{}},
-	{name: "activity_changed", class: core.Prompt, payload: engine.ActivityNotice{}},
-	{name: "reaction", class: core.Folded, payload: engine.ReactionNotice{}},
-	{name: "reaction_count", class: core.Folded, watching: true, payload: core.ReactionTotal{}},
-	{name: "message_details", class: core.Passing, watching: true, payload: core.DetailsNotice{}},
-	{name: "names_changed", class: core.Passing, watching: true, payload: core.NamesNotice{}},
-	{name: "room_created", class: core.Prompt, payload: engine.RoomNotice{}, summary: "A room was created with the user in it"},
-	{name: "room_updated", class: core.Prompt, payload: engine.RoomNotice{},
+	{name: "ready", class: engine.Prompt, payload: engine.Ready{}},
+	{name: "first_room", class: engine.Prompt, payload: engine.FirstRoom{}},
+	{name: typeError, class: engine.Prompt, payload: errorFrame{}},
+	{name: typePong, class: engine.Prompt, payload: pongFrame{}},
+	{name: "message", class: engine.Prompt, payload: engine.MessageNotice{}},
+	{name: "message_edited", class: engine.Prompt, payload: engine.MessageEdited{}},
+	{name: "message_data", class: engine.Prompt, payload: engine.MessageData{}},
+	{name: "delta", class: engine.Prompt, payload: engine.DeltaNotice{}},
+	{name: "message_deleted", class: engine.Prompt, payload: engine.MessageDeleted{}},
+	{name: "thread_updated", class: engine.Prompt, payload: engine.ThreadUpdated{}},
+	{name: "thread_changed", class: engine.Prompt, payload: engine.ThreadChanged{}},
+	{name: "activity_changed", class: engine.Prompt, payload: engine.ActivityNotice{}},
+	{name: "reaction", class: engine.Folded, payload: engine.ReactionNotice{}},
+	{name: "reaction_count", class: engine.Folded, watching: true, payload: engine.ReactionTotal{}},
+	{name: "message_details", class: engine.Passing, watching: true, payload: engine.DetailsNotice{}},
+	{name: "names_changed", class: engine.Passing, watching: true, payload: engine.NamesNotice{}},
+	{name: "room_created", class: engine.Prompt, payload: engine.RoomNotice{}, summary: "A room was created with the user in it"},
+	{name: "room_updated", class: engine.Prompt, payload: engine.RoomNotice{},
 		summary: "A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second"},
-	{name: "room_deleted", class: core.Prompt, payload: engine.RoomDeletedNotice{}},
-	{name: "messages_expired", class: core.Prompt, payload: engine.MessagesExpired{},
+	{name: "room_deleted", class: engine.Prompt, payload: engine.RoomDeletedNotice{}},
+	{name: "messages_expired", class: engine.Prompt, payload: engine.MessagesExpired{},
 		summary: "The room's messages whose ids are less than before have expired. Drop them, with their reactions and pins"},
-	{name: "member_joined", class: core.Prompt, payload: engine.MemberNotice{}, fields: "room user username? display_name? avatar? role? status? sub?",
+	{name: "member_joined", class: engine.Prompt, payload: engine.MemberNotice{}, fields: "room user username? display_name? avatar? role? status? sub?",
 		summary: "A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
-	{name: "member_left", class: core.Prompt, payload: engine.MemberNotice{}, fields: "room user by? sub?",
+	{name: "member_left", class: engine.Prompt, payload: engine.MemberNotice{}, fields: "room user by? sub?",
 		summary: "A user left a room, or was removed. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
-	{name: "read", class: core.Prompt, payload: engine.ReadNotice{}},
-	{name: "typing", class: core.Passing, payload: engine.TypingNotice{}},
-	{name: "user_updated", class: core.Prompt, payload: engine.UserNotice{}},
-	{name: "block_changed", class: core.Prompt, payload: core.BlockNotice{}},
-	{name: "community_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
-	{name: "emoji_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed. Without a name, read the list again"},
-	{name: "presence", class: core.Passing, payload: engine.PresenceNotice{}},
-	{name: "signal", class: core.Prompt, payload: engine.SignalNotice{}},
-	{name: "interaction", class: core.Prompt, listening: true, payload: interactions.InteractionNotice{}},
-	{name: "checkpoint", class: core.Prompt, payload: engine.Checkpoint{}},
-	{name: "reset", class: core.Prompt, payload: engine.Reset{}},
+	{name: "read", class: engine.Prompt, payload: engine.ReadNotice{}},
+	{name: "typing", class: engine.Passing, payload: engine.TypingNotice{}},
+	{name: "user_updated", class: engine.Prompt, payload: engine.UserNotice{}},
+	{name: "block_changed", class: engine.Prompt, payload: engine.BlockNotice{}},
+	{name: "community_changed", class: engine.Prompt, payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
+	{name: "emoji_changed", class: engine.Prompt, payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed. Without a name, read the list again"},
+	{name: "presence", class: engine.Passing, payload: engine.PresenceNotice{}},
+	{name: "signal", class: engine.Prompt, payload: engine.SignalNotice{}},
+	{name: "interaction", class: engine.Prompt, listening: true, payload: interactions.InteractionNotice{}},
+	{name: "checkpoint", class: engine.Prompt, payload: engine.Checkpoint{}},
+	{name: "reset", class: engine.Prompt, payload: engine.Reset{}},
 }

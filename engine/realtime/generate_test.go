@@ -12,7 +12,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/tools/schema"
@@ -35,7 +34,7 @@ var schemaNames = map[reflect.Type]string{
 
 // asyncMessage is a Message Object of AsyncAPI.
 type asyncMessage struct {
-	class   core.NoticeClass
+	class   engine.NoticeClass
 	Name    string         `json:"name"`
 	Summary string         `json:"summary"`
 	Payload *schema.Schema `json:"payload"`
@@ -145,7 +144,7 @@ func addRef(refs []*schema.Schema, ref *schema.Schema) []*schema.Schema {
 	return append(refs, ref)
 }
 
-func (d *asyncDocument) addServer(name, summary string, class core.NoticeClass, t reflect.Type, uses string) {
+func (d *asyncDocument) addServer(name, summary string, class engine.NoticeClass, t reflect.Type, uses string) {
 	if class == 0 {
 		d.Fatalf("the frame %s declares no class", name)
 	}

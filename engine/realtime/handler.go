@@ -14,7 +14,6 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 	"github.com/klatch-chat/klatch/internal/lib/recent"
@@ -70,7 +69,6 @@ func (c Config) withDefaults() Config {
 type Handler struct {
 	config   Config
 	engine   *engine.Engine
-	core     *core.Engine // the same, without the facade
 	users    userCounter
 	budget   *inflight.Budget
 	failures failures
@@ -96,9 +94,9 @@ const (
 func New(c Config) *Handler {
 	c = c.withDefaults()
 	c.Engine.AddOutlet(c.Sockets)
-	features.Install((*core.Engine)(c.Engine))
+	features.Install(c.Engine)
 	return &Handler{
-		config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), users: userCounter{most: c.MaxUserConnections}, failures: newFailures(), times: newFrameTimes(),
+		config: c, engine: c.Engine, users: userCounter{most: c.MaxUserConnections}, failures: newFailures(), times: newFrameTimes(),
 		rooms:     recent.New[engine.ID, engine.ID](256),
 		budget:    inflight.New(),
 		gate:      socket.NewGate(openingsPerProcessor*background.Processors(), openingLent),

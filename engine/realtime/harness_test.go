@@ -20,7 +20,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -108,7 +108,7 @@ func (n *node) serveAPI(c api.Config) api.Handler {
 	rest, err := api.New(c)
 	noError(n.t, err)
 	n.t.Cleanup(func() { noError(n.t, rest.Close()) })
-	stop, err := oauth.Start((*core.Engine)(n.engine), oauth.Config{})
+	stop, err := oauth.Start(n.engine, oauth.Config{})
 	noError(n.t, err)
 	n.t.Cleanup(func() { noError(n.t, stop()) })
 	n.front.Store(&rest)
@@ -120,7 +120,7 @@ func (n *node) start() {
 	cfg := n.config.engine
 	log := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 	cfg.Logger = log
-	e := n.fixture.Start(cfg).Facade()
+	e := n.fixture.Start(cfg).Engine
 	n.engine, n.store = e, n.fixture.Storage
 	n.config.sockets.Logger = log
 	n.sockets = socket.NewServer(n.config.sockets)
@@ -164,7 +164,7 @@ type account struct {
 
 func (n *node) register(name string) account {
 	n.t.Helper()
-	u, token, who := n.fixture.SignUp(engine.Registering{Username: name, Password: "correct horse"})
+	u, token, who := n.fixture.SignUp(accounts.Registering{Username: name, Password: "correct horse"})
 	return account{u, token, who}
 }
 
@@ -183,8 +183,8 @@ func (n *node) post(who account, room engine.ID, body string) engine.Message {
 	return n.fixture.AddPost(who.who, room, body)
 }
 
-// seen is a client with all that it was told.
-type seen struct {
+// recorded is a client with all that it was told.
+type recorded struct {
 	*client.Client
 	mu     sync.Mutex
 	events []event
@@ -205,7 +205,7 @@ func (e event) decode(t testing.TB, into any) {
 	}
 }
 
-func (s *seen) add(e client.Event) {
+func (s *recorded) add(e client.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.events = append(s.events, event{e.Type, append([]byte(nil), e.Data...), e.Format})
@@ -214,7 +214,7 @@ func (s *seen) add(e client.Event) {
 }
 
 // wait returns when the condition holds for the events so far.
-func (s *seen) wait(t testing.TB, what string, holds func([]event) bool) {
+func (s *recorded) wait(t testing.TB, what string, holds func([]event) bool) {
 	t.Helper()
 	late := time.After(patience)
 	for {
@@ -236,7 +236,7 @@ func (s *seen) wait(t testing.TB, what string, holds func([]event) bool) {
 }
 
 // next returns the n-th event of a kind, waiting for it.
-func (s *seen) next(t testing.TB, kind string, n int) (found event) {
+func (s *recorded) next(t testing.TB, kind string, n int) (found event) {
 	t.Helper()
 	s.wait(t, fmt.Sprintf("event %d of type %s", n, kind), func(events []event) bool {
 		left := n
@@ -263,7 +263,7 @@ func kinds(events []event) (list []string) {
 func (n *node) url() string { return "ws" + n.http.URL[len("http"):] + "/api/v1/ws" + n.query }
 
 // dial connects a Go client.
-func (n *node) dial(who account, f client.Format, cursor string, change ...func(*client.Config)) *seen {
+func (n *node) dial(who account, f client.Format, cursor string, change ...func(*client.Config)) *recorded {
 	n.t.Helper()
 	s, err := n.tryDial(who, f, cursor, change...)
 	if err != nil {
@@ -273,8 +273,8 @@ func (n *node) dial(who account, f client.Format, cursor string, change ...func(
 	return s
 }
 
-func (n *node) tryDial(who account, f client.Format, cursor string, change ...func(*client.Config)) (*seen, error) {
-	s := &seen{more: make(chan struct{})}
+func (n *node) tryDial(who account, f client.Format, cursor string, change ...func(*client.Config)) (*recorded, error) {
+	s := &recorded{more: make(chan struct{})}
 	cfg := client.Config{
 		URL: n.url(), Token: who.token, Format: f, Cursor: cursor, OnEvent: s.add,
 		Backoff: client.Backoff{Min: time.Millisecond, Max: 20 * time.Millisecond},

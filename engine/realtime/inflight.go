@@ -7,7 +7,6 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
@@ -35,7 +34,7 @@ func (c *connection) respond(ctx context.Context, f *frame) error {
 			return err
 		}
 	}
-	queue := core.ReadQueueOf(c.handler.core, f.Type == typeSearch)
+	queue := engine.ReadQueueOf(c.handler.engine, f.Type == typeSearch)
 	answer, hold, err := inflight.Read(ctx, c.handler.budget, queue, c.who.User, func(waited bool) (any, int, error) {
 		if (behind || waited) && c.handler.engine.Refuses(c.who) {
 			return nil, 0, engine.ErrUnauthorized

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
@@ -24,8 +25,8 @@ import (
 // fullRooms gives a user rooms of 8 KB each.
 func (n *node) fullRooms(who account, count int) {
 	for i := range count {
-		room := engine.NewRoom{Name: fmt.Sprint(who.Username, i), Topic: strings.Repeat("🍵", 1000), Data: engine.AppData(`"` + strings.Repeat("x", 4000) + `"`)}
-		if _, _, err := n.engine.CreateRoom(n.t.Context(), who.who, room); err != nil {
+		room := rooms.NewRoom{Name: fmt.Sprint(who.Username, i), Topic: strings.Repeat("🍵", 1000), Data: engine.AppData(`"` + strings.Repeat("x", 4000) + `"`)}
+		if _, _, err := rooms.CreateRoom(n.t.Context(), n.engine, who.who, room); err != nil {
 			n.t.Fatal(err)
 		}
 	}

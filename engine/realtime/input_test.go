@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // badFrames are frames that an open session refuses and survives. $id stands
@@ -123,7 +124,7 @@ func TestBadInput(t *testing.T) {
 		ann, bob := n.register("ann"), n.register("bob")
 		n.room("market", ann)
 		lobby := n.room("lobby", ann, bob)
-		secret, _, err := n.engine.CreateRoom(testContext(t), ann.who, engine.NewRoom{Name: "secret", Private: true})
+		secret, _, err := rooms.CreateRoom(testContext(t), n.engine, ann.who, rooms.NewRoom{Name: "secret", Private: true})
 		if err != nil {
 			t.Fatal(err)
 		}

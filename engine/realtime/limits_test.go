@@ -10,6 +10,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
 // fakeClock is a wall clock that moves when told to.
@@ -23,7 +25,7 @@ func (c *fakeClock) advance(d time.Duration) { c.ahead.Add(int64(d)) }
 func TestRate(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
-		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: engine.Rate{PerSecond: 0.001, Burst: 3}}})
+		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: ratelimit.Rate{PerSecond: 0.001, Burst: 3}}})
 		ann := n.register("ann")
 		r := n.raw(f)
 		r.hello(ann, "") // takes one
@@ -46,7 +48,7 @@ func TestRate(t *testing.T) {
 func TestSignalRate(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
-		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: engine.Rate{PerSecond: 0.001, Burst: 4}}})
+		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: ratelimit.Rate{PerSecond: 0.001, Burst: 4}}})
 		ann := n.register("ann")
 		n.room("lobby", ann)
 		r := n.raw(f)
@@ -198,7 +200,7 @@ func TestRevocation(t *testing.T) {
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
-		_, token, err := n.engine.Login(testContext(t), "ann", "correct horse", "")
+		_, token, err := accounts.Login(testContext(t), n.engine, "ann", "correct horse", "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -207,7 +209,7 @@ func TestRevocation(t *testing.T) {
 		a, b := n.raw(f), n.raw(f)
 		a.hello(ann, "")
 		b.hello(other, "")
-		if _, err := n.engine.Logout(testContext(t), ann.who); err != nil {
+		if _, err := accounts.Logout(testContext(t), n.engine, ann.who); err != nil {
 			t.Fatal(err)
 		}
 		a.wantClose(engine.CloseReplaced)
@@ -217,7 +219,7 @@ func TestRevocation(t *testing.T) {
 		again.wantClose(engine.CloseUnauthorized)
 
 		password := "battery staple"
-		if _, _, _, err := n.engine.UpdateMe(testContext(t), ann.who, engine.ProfileChange{Password: &password, CurrentPassword: "correct horse"}); err != nil {
+		if _, _, _, err := accounts.UpdateMe(testContext(t), n.engine, ann.who, accounts.ProfileChange{Password: &password, CurrentPassword: "correct horse"}); err != nil {
 			t.Fatal(err)
 		}
 		b.wantClose(engine.CloseReplaced)

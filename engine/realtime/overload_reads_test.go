@@ -11,12 +11,11 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // jamReads queues minutes of other users' reads, which never end. Those that still wait leave with ctx.
-func (n *node) jamReads(ctx context.Context) *core.ReadQueue {
-	q := core.ReadQueueOf((*core.Engine)(n.engine), false)
+func (n *node) jamReads(ctx context.Context) *engine.ReadQueue {
+	q := engine.ReadQueueOf(n.engine, false)
 	for i := range 4000 {
 		go func() { _, _, _ = q.Enter(ctx, engine.ID{byte(i), byte(i >> 8)}, time.Now().Add(time.Hour)) }()
 	}
@@ -82,7 +81,7 @@ func TestCancelEndsOnlyItsOwnGet(t *testing.T) {
 			c.next("ready")
 			synctest.Wait()
 			n.jamReads(t.Context())
-			at, own := n.engine.Position(), (*core.Engine)(n.engine).Writer()
+			at, own := n.engine.Position(), n.engine.Writer()
 			start := time.Now()
 			c.send(fields{"type": typeGet, "ref": 1, "paths": []string{"/me"}, "position": at.With(own, at.Seq(own)+ahead).Cursor()})
 			c.send(fields{"type": typeGet, "ref": 2, "paths": []string{"/me", "/rooms"}, "position": at.With(own, at.Seq(own)+100).Cursor()})

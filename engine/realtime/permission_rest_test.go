@@ -11,9 +11,12 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -139,7 +142,7 @@ func (s *scene) fill(p permission) (path, body string) {
 		path += "?user=" + s.bannedUser()
 	}
 	if p.name() == "DELETE /api/v1/admin/provider/moves" {
-		_, err := s.engine.MoveProvider(testContext(s.t), engine.TheOperator, engine.ProviderMove{From: "old", To: "new"})
+		_, err := providers.MoveProvider(testContext(s.t), s.engine, engine.TheOperator, providers.ProviderMove{From: "old", To: "new"})
 		noError(s.t, err)
 		path += "?from=old"
 	}
@@ -177,7 +180,7 @@ func (s *scene) withObject(p permission) string {
 
 // ownObject creates an object that belongs to the caller, or to the author if the caller has no account.
 func (s *scene) ownObject(creator feature.Operation) engine.ID {
-	call := &feature.Call{Engine: (*core.Engine)(s.engine), Who: &engine.Identity{User: cmp.Or(s.caller.ID, s.author.ID)}}
+	call := &feature.Call{Engine: s.engine, Who: &engine.Identity{User: cmp.Or(s.caller.ID, s.author.ID)}}
 	out, err := creator.Run(testContext(s.t), call, func(in any) error { return json.Unmarshal([]byte(creator.Example), in) })
 	noError(s.t, err)
 	return reflect.ValueOf(out).FieldByName("ID").Interface().(engine.ID)
@@ -207,14 +210,14 @@ func (s *scene) link(p permission) string {
 	if !strings.Contains(p.body(), "$link") {
 		return ""
 	}
-	token, _, err := s.engine.PasswordLink(engine.TheOperator, s.register(s.fresh("forgetful")).ID, 0)
+	token, _, err := accounts.PasswordLink(s.engine, engine.TheOperator, s.register(s.fresh("forgetful")).ID, 0)
 	noError(s.t, err)
 	return token
 }
 
 func (s *scene) bannedUser() string {
 	u := s.register(s.fresh("banned"))
-	_, err := s.engine.Ban(testContext(s.t), engine.TheOperator, engine.Ban{User: u.ID, Reason: "test"})
+	_, err := bans.Ban(testContext(s.t), s.engine, engine.TheOperator, engine.Ban{User: u.ID, Reason: "test"})
 	noError(s.t, err)
 	return u.Username
 }
@@ -225,7 +228,7 @@ func (s *scene) session(p permission, user string) string {
 		return ""
 	}
 	if p.variant == ownOnly && s.caller.token != "" {
-		_, token, err := s.engine.Login(testContext(s.t), s.caller.Username, "correct horse", "")
+		_, token, err := accounts.Login(testContext(s.t), s.engine, s.caller.Username, "correct horse", "")
 		if s.who == "bot" {
 			token, err = s.botToken(s.t, s.caller.ID), nil
 		} else if s.hasNewCaller() {
@@ -238,7 +241,7 @@ func (s *scene) session(p permission, user string) string {
 	}
 	u, err := s.engine.FindUser(user)
 	noError(s.t, err)
-	list, err := s.engine.SessionsOf(engine.TheOperator, u.ID)
+	list, err := accounts.SessionsOf(s.engine, engine.TheOperator, u.ID)
 	noError(s.t, err)
 	return list[0].ID.String()
 }
@@ -248,7 +251,7 @@ func (s *scene) grant(p permission, user string) string {
 	if !strings.Contains(p.target, "{grant}") {
 		return ""
 	}
-	_, token, err := s.engine.Login(testContext(s.t), user, "correct horse", "")
+	_, token, err := accounts.Login(testContext(s.t), s.engine, user, "correct horse", "")
 	if noError(s.t, err); p.variant == ownOnly {
 		token = s.caller.token
 	}
@@ -265,7 +268,7 @@ func (s *scene) invitation(p permission) string {
 	if !strings.Contains(p.target, "{invite}") {
 		return ""
 	}
-	_, i, _, err := s.engine.MakeInvite(testContext(s.t), engine.TheOperator, false, "", time.Hour)
+	_, i, _, err := invites.MakeInvite(testContext(s.t), s.engine, engine.TheOperator, false, "", time.Hour)
 	noError(s.t, err)
 	return i.ID.String()
 }
@@ -274,10 +277,10 @@ func (s *scene) inviteCode(p permission) string {
 	if !strings.Contains(p.body(), "$invite") {
 		return ""
 	}
-	if e := (*core.Engine)(s.engine); p.target == "/api/v1/me/invites" {
-		return e.SignToken(core.Claims{ID: e.TokenID(), Use: core.UseInvite, GuestRooms: []core.ID{s.room}, Expires: e.Now().AddDate(0, 0, 1)})
+	if e := s.engine; p.target == "/api/v1/me/invites" {
+		return e.SignToken(engine.Claims{ID: e.TokenID(), Use: engine.UseInvite, GuestRooms: []engine.ID{s.room}, Expires: e.Now().AddDate(0, 0, 1)})
 	}
-	_, i, _, err := s.engine.Invite(testContext(s.t), engine.TheOperator, engine.NewInvite{})
+	_, i, _, err := invites.Invite(testContext(s.t), s.engine, engine.TheOperator, invites.NewInvite{})
 	noError(s.t, err)
 	return i.Code
 }
@@ -290,7 +293,7 @@ func (s *scene) token(p permission) string {
 	if s.who == "bot" {
 		return s.botToken(s.t, s.caller.ID)
 	}
-	_, token, err := s.engine.Login(testContext(s.t), s.caller.Username, "correct horse", "")
+	_, token, err := accounts.Login(testContext(s.t), s.engine, s.caller.Username, "correct horse", "")
 	noError(s.t, err)
 	return token
 }

@@ -12,7 +12,12 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
 	"github.com/klatch-chat/klatch/internal/testenv/calltest"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -52,8 +57,8 @@ func newHouseOf(t *testing.T, picture []byte, config nodeConfig) *house {
 	h := &house{node: newNode(t, config), files: uploads, people: map[string]account{"nobody": {}, "operator": {}}}
 	h.rest = h.serveAPI(api.Config{Files: uploads, Version: "test", Figures: func() api.NodeStats { return api.NodeStats{} }})
 	h.picture, h.operator = picture, h.rest.Operator()
-	enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
-	h.fixture.OnStop(calltest.Start(t, (*core.Engine)(h.engine)))
+	enginetest.OpenMailbox(t, h.engine)
+	h.fixture.OnStop(calltest.Start(t, h.engine))
 	h.people["administrator"] = h.administrator(t)
 	h.people["bot"] = h.bot(t)
 	for _, name := range []string{"stranger", "member", "moderator", "owner", "author", "mod", "outsider"} {
@@ -64,9 +69,9 @@ func newHouseOf(t *testing.T, picture []byte, config nodeConfig) *house {
 
 func (h *house) administrator(t *testing.T) account {
 	t.Helper()
-	invite, err := h.engine.SetupInvite()
+	invite, err := invites.SetupInvite(h.engine)
 	noError(t, err)
-	u, token, _, err := h.engine.Register(testContext(t), engine.Registering{Username: "administrator", Password: "correct horse", Invite: invite})
+	u, token, _, err := accounts.Register(testContext(t), h.engine, accounts.Registering{Username: "administrator", Password: "correct horse", Invite: invite})
 	noError(t, err)
 	return account{u, token, &engine.Identity{User: u.ID}}
 }
@@ -76,9 +81,9 @@ func (h *house) register(name string) account {
 	if !h.engine.AppMode() {
 		return h.node.register(name)
 	}
-	invite, _, _, err := h.engine.Invite(context.Background(), engine.TheOperator, engine.NewInvite{})
+	invite, _, _, err := invites.Invite(context.Background(), h.engine, engine.TheOperator, invites.NewInvite{})
 	noError(h.t, err)
-	u, token, who := h.fixture.SignUp(engine.Registering{Username: name, Password: "correct horse", Invite: invite})
+	u, token, who := h.fixture.SignUp(accounts.Registering{Username: name, Password: "correct horse", Invite: invite})
 	return account{u, token, who}
 }
 
@@ -91,14 +96,14 @@ func (h *house) fresh(what string) string {
 // bot makes one, with a token.
 func (h *house) bot(t *testing.T) account {
 	t.Helper()
-	a, _, err := h.engine.AddAccount(testContext(t), engine.TheOperator, engine.NewAccount{Username: h.fresh("bot"), Bot: true})
+	a, _, err := accounts.AddAccount(testContext(t), h.engine, engine.TheOperator, accounts.NewAccount{Username: h.fresh("bot"), Bot: true})
 	noError(t, err)
 	return account{a.User, h.botToken(t, a.ID), &engine.Identity{User: a.ID}}
 }
 
 func (h *house) botToken(t *testing.T, bot engine.ID) string {
 	t.Helper()
-	token, _, _, err := h.engine.IssueToken(testContext(t), engine.TheOperator, bot, "test", time.Hour)
+	token, _, _, err := accounts.IssueToken(testContext(t), h.engine, engine.TheOperator, bot, "test", time.Hour)
 	noError(t, err)
 	return token
 }
@@ -142,7 +147,7 @@ func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	s.botFor(p)
 	if strings.HasSuffix(p.target, "/animation") {
 		s.operate("PUT", "/admin/link-previews", `{"enabled":true}`)
-		s.message = previewtest.PostGIF(t, (*core.Engine)(s.engine), s.author.who, s.room)
+		s.message = previewtest.PostGIF(t, s.engine, s.author.who, s.room)
 	}
 	s.equipCaller()
 	return s
@@ -178,7 +183,7 @@ func (s *scene) botFor(p permission) {
 		bot = s.answerer
 		s.role(bot, engine.RoleMember)
 	}
-	s.message = bottest.Serve(s.t, (*core.Engine)(s.engine), bot.ID, s.room)
+	s.message = bottest.Serve(s.t, s.engine, bot.ID, s.room)
 }
 
 // isMember reports whether the caller is in the room, also if that is a direct one.
@@ -197,7 +202,7 @@ func (s *scene) direct(p permission) {
 	if s.isMember() {
 		other = s.caller
 	}
-	v, _, err := s.engine.DirectRoom(testContext(s.t), s.author.who, []engine.ID{other.ID})
+	v, _, err := rooms.DirectRoom(testContext(s.t), s.engine, s.author.who, []engine.ID{other.ID})
 	noError(s.t, err)
 	s.room = v.ID
 	s.message = s.say(s.author.who)
@@ -207,7 +212,7 @@ func (s *scene) direct(p permission) {
 }
 
 func (s *scene) group(private bool) {
-	v, _, err := s.engine.CreateRoom(testContext(s.t), s.founder(s.people["owner"]).who, engine.NewRoom{Name: s.fresh("room"), Private: private})
+	v, _, err := rooms.CreateRoom(testContext(s.t), s.engine, s.founder(s.people["owner"]).who, rooms.NewRoom{Name: s.fresh("room"), Private: private})
 	noError(s.t, err)
 	s.room = v.ID
 	s.role(s.author, engine.RoleMember)
@@ -241,9 +246,9 @@ func (s *scene) role(whose account, role engine.Role) {
 	s.t.Helper()
 	var err error
 	if role == engine.RoleNone {
-		_, err = s.engine.RemoveMember(context.Background(), s.as("owner"), s.room, whose.ID)
+		_, err = rooms.RemoveMember(context.Background(), s.engine, s.as("owner"), s.room, whose.ID)
 	} else {
-		_, err = s.engine.AdminSetMember(context.Background(), engine.TheOperator, s.room, whose.ID, role)
+		_, err = roomadmin.AdminSetMember(context.Background(), s.engine, engine.TheOperator, s.room, whose.ID, role)
 	}
 	noError(s.t, err)
 }
@@ -256,7 +261,9 @@ func (s *scene) say(who *engine.Identity) engine.ID {
 	}
 	m, _, err := s.engine.Post(context.Background(), who, post)
 	if s.streams { // people may have only a few
-		s.t.Cleanup(func() { _, _ = s.engine.AdminDeleteMessage(context.Background(), engine.TheOperator, m.ID) })
+		s.t.Cleanup(func() {
+			_, _ = messageadmin.AdminDeleteMessage(context.Background(), s.engine, engine.TheOperator, m.ID)
+		})
 	}
 	noError(s.t, err)
 	return m.ID
@@ -278,19 +285,19 @@ func (s *scene) condemn() {
 	var err error
 	switch s.who {
 	case "banned":
-		_, err = s.engine.Ban(testContext(s.t), engine.TheOperator, engine.Ban{User: s.caller.ID, Reason: "test"})
+		_, err = bans.Ban(testContext(s.t), s.engine, engine.TheOperator, engine.Ban{User: s.caller.ID, Reason: "test"})
 	case noFactor:
 		s.operate("PUT", "/admin/two-factor", `{"required_of":"admins"}`)
 		s.t.Cleanup(func() { s.operate("PUT", "/admin/two-factor", `{"required_of":"nobody"}`) })
 	case "revoked":
-		_, err = s.engine.Logout(testContext(s.t), s.caller.who)
+		_, err = accounts.Logout(testContext(s.t), s.engine, s.caller.who)
 	}
 	noError(s.t, err)
 }
 
 func (s *scene) notePosition() {
 	if s.streams {
-		enginetest.EndRevokedStreams(s.t, (*core.Engine)(s.engine), s.message, s.own)
+		enginetest.EndRevokedStreams(s.t, s.engine, s.message, s.own)
 	}
 	s.before = s.engine.Position()
 }
@@ -302,10 +309,10 @@ func (s *scene) prepare(p permission) {
 		s.message = s.sayWithFile()
 	}
 	if strings.Contains(p.target, "/call/") {
-		calltest.Open(s.t, (*core.Engine)(s.engine), s.room)
+		calltest.Open(s.t, s.engine, s.room)
 	}
 	if strings.HasSuffix(p.variant, archivedRoom) {
-		_, err := s.engine.ArchiveRoom(testContext(s.t), engine.TheOperator, s.room, true)
+		_, err := roomadmin.ArchiveRoom(testContext(s.t), s.engine, engine.TheOperator, s.room, true)
 		noError(s.t, err)
 	}
 	if strings.Contains(p.target, "{emoji_name}") {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // TestReset: a cursor that cannot be served is answered by reset, never silence (I5).
@@ -230,7 +232,7 @@ func TestJoinWhileCatchingUp(t *testing.T) {
 	n, ann, bob, _, cursor := longLog(t)
 	other := n.room("other", ann)
 	c := catchUpSlowly(t, n, bob, cursor, func() {
-		if _, _, err := n.engine.Join(testContext(t), bob.who, other); err != nil {
+		if _, _, err := rooms.Join(testContext(t), n.engine, bob.who, other); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -245,7 +247,7 @@ func TestRemovalWhileCatchingUp(t *testing.T) {
 	t.Parallel()
 	n, ann, bob, room, cursor := longLog(t)
 	c := catchUpSlowly(t, n, bob, cursor, func() {
-		if _, err := n.engine.RemoveMember(testContext(t), ann.who, room, bob.ID); err != nil {
+		if _, err := rooms.RemoveMember(testContext(t), n.engine, ann.who, room, bob.ID); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -260,7 +262,7 @@ func TestLogoutWhileCatchingUp(t *testing.T) {
 	t.Parallel()
 	n, _, bob, _, cursor := longLog(t)
 	c := catchUpSlowly(t, n, bob, cursor, func() {
-		if _, err := n.engine.Logout(testContext(t), bob.who); err != nil {
+		if _, err := accounts.Logout(testContext(t), n.engine, bob.who); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -293,7 +295,7 @@ func TestJoinBeforeLive(t *testing.T) {
 	c := &hookedConn{pausedConn: pausedConn{sent: make(chan string, 100), resume: make(chan struct{}, 1)}}
 	c.resume <- struct{}{}
 	c.hook = func() {
-		if _, _, err := n.engine.Join(testContext(t), bob.who, room); err != nil {
+		if _, _, err := rooms.Join(testContext(t), n.engine, bob.who, room); err != nil {
 			t.Error(err)
 		}
 		n.post(ann, room, "to the new member")

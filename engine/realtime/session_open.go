@@ -11,7 +11,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // sessionOpening is the state of a connection until its session is live.
@@ -19,7 +18,7 @@ type sessionOpening struct {
 	offered string        // the token in the request
 	reset   *engine.Reset // sent after ready, because the session cannot resume; nil if it can
 
-	watch     *core.Watch   // of hello
+	watch     *engine.Watch // of hello
 	archived  []engine.ID   // of hello
 	hello     *frame        // set when it arrives
 	turn      socket.Turn   // at the handler's gate

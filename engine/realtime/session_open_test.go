@@ -13,6 +13,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
@@ -156,9 +158,9 @@ func TestI9RefusedBeforeLive(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
 	for name, end := range map[string]func(account) error{
-		"revoked": func(a account) error { _, err := n.engine.Logout(testContext(t), a.who); return err },
+		"revoked": func(a account) error { _, err := accounts.Logout(testContext(t), n.engine, a.who); return err },
 		"banned": func(a account) error {
-			_, err := n.engine.Ban(testContext(t), engine.TheOperator, engine.Ban{User: a.ID})
+			_, err := bans.Ban(testContext(t), n.engine, engine.TheOperator, engine.Ban{User: a.ID})
 			return err
 		},
 	} {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/people"
 )
 
 // opening sends a hello, and returns the frames up to the echo of a post, and their types. It leaves out presence and checkpoints.
@@ -98,7 +98,7 @@ func TestFirstRoom(t *testing.T) {
 			}
 			return frames
 		}
-		for _, room := range []string{"", "mistyped", d.room("foreign", tom).String(), core.DerivedID("no", "room").String()} {
+		for _, room := range []string{"", "mistyped", d.room("foreign", tom).String(), engine.DerivedID("no", "room").String()} {
 			opens("ready", fields{"first_room": room})
 		}
 		cursor := opens("ready", fields{"first_room": open.String(), "archived": []any{}})[0]["cursor"] // a short list
@@ -108,7 +108,7 @@ func TestFirstRoom(t *testing.T) {
 		want(t, frames[0], fields{"resumed": true})
 		want(t, frames[1], fields{"body": "news"})
 
-		_, err := d.engine.Block(t.Context(), &engine.Identity{User: maya.ID}, tom.ID, true)
+		_, err := people.Block(t.Context(), d.engine, &engine.Identity{User: maya.ID}, tom.ID, true)
 		noError(t, err)
 		first := opens("first_room ready", fields{"first_room": open.String(), "cursor": cursor, "max_replay": 1})[0]
 		want(t, first, fields{"resumed": false, "prev": nil})

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // auth is what a client of Socket.IO sends with CONNECT. When it reconnects, its library
@@ -34,7 +33,7 @@ type authOptions struct {
 	oneArgument   bool
 	directMarkers bool
 	archived      []engine.ID // nil for all
-	watch         *core.Watch
+	watch         *engine.Watch
 }
 
 // options returns the valid options, and a reason for each of the others. A reason never

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // bodiesUntil returns the bodies of all messages up to one.
@@ -215,7 +216,7 @@ func TestI5RecoveryRefused(t *testing.T) {
 
 func mustLogin(t *testing.T, n *node, name string) (engine.User, string, error) {
 	t.Helper()
-	u, token, err := n.engine.Login(testContext(t), name, "correct horse", "")
+	u, token, err := accounts.Login(testContext(t), n.engine, name, "correct horse", "")
 	if err != nil {
 		t.Fatal(err)
 	}

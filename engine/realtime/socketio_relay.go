@@ -10,7 +10,6 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socketio"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
@@ -52,7 +51,7 @@ func (x *SocketIO) Relay(c *socketio.Command) {
 			link.Send(frame)
 		}
 	})
-	x.emptyTargets.check((*core.Engine)(x.handler.engine), x.handler.config.Logger, time.Now(), slices.Concat(c.Rooms, c.Except))
+	x.emptyTargets.check(x.handler.engine, x.handler.config.Logger, time.Now(), slices.Concat(c.Rooms, c.Except))
 	if missed { // most events of a fleet are for rooms that klatch does not have
 		err = errors.Join(err, cmp.Or(refusal, ownEventError(name)))
 	}

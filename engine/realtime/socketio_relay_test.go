@@ -11,6 +11,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socketio"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // relayClient is a polling client that shows packets as they are.
@@ -67,20 +69,20 @@ func TestRelayAudience(t *testing.T) {
 		return engine.ExternalUser{Username: "42", Rooms: []string{"claimed"}}, nil
 	}}})
 	ann, bob, eve := n.register("ann"), n.register("bob"), n.register("eve")
-	create := func(room engine.NewRoom, members ...account) engine.ID {
-		created, _, err := n.engine.AdminCreateRoom(t.Context(), engine.TheOperator, members[0].ID, room)
+	create := func(room rooms.NewRoom, members ...account) engine.ID {
+		created, _, err := roomadmin.AdminCreateRoom(t.Context(), n.engine, engine.TheOperator, members[0].ID, room)
 		noError(t, err)
 		for _, m := range members[1:] {
-			_, err := n.engine.SetMember(t.Context(), members[0].who, created.ID, m.ID, engine.RoleMember)
+			_, err := rooms.SetMember(t.Context(), n.engine, members[0].who, created.ID, m.ID, engine.RoleMember)
 			noError(t, err)
 		}
 		return created.ID
 	}
-	order := create(engine.NewRoom{Name: "bike", Key: "order:7", Private: true}, ann, bob)
-	create(engine.NewRoom{Name: "tea"}, ann)
-	create(engine.NewRoom{Name: "staff", Private: true}, bob)
+	order := create(rooms.NewRoom{Name: "bike", Key: "order:7", Private: true}, ann, bob)
+	create(rooms.NewRoom{Name: "tea"}, ann)
+	create(rooms.NewRoom{Name: "staff", Private: true}, bob)
 	squatted := n.room("user-42", eve)
-	_, _, err := n.engine.CreateRoom(t.Context(), eve.who, engine.NewRoom{Name: "staff", Private: true})
+	_, _, err := rooms.CreateRoom(t.Context(), n.engine, eve.who, rooms.NewRoom{Name: "staff", Private: true})
 	noError(t, err)
 
 	native := n.raw(client.JSON)
@@ -121,7 +123,7 @@ func TestRelayAudience(t *testing.T) {
 	reaches(squatted.String(), "", "eve")
 	reaches("", "user-42", "ann ann2 bob sub")
 
-	_, err = n.engine.Leave(t.Context(), bob.who, order)
+	_, err = rooms.Leave(t.Context(), n.engine, bob.who, order)
 	noError(t, err)
 	reaches("order:7", "", "ann ann2")
 

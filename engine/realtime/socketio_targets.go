@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // targetLog logs the targets of broadcasts that nobody can be in. A fleet emits to many rooms that klatch does not
@@ -28,15 +28,15 @@ const (
 // socketID matches what may be the ID of a socket on another server.
 var socketID = regexp.MustCompile(`^[\w-]{20}$`)
 
-func (l *targetLog) check(e *core.Engine, log *slog.Logger, now time.Time, targets []string) {
+func (l *targetLog) check(e *engine.Engine, log *slog.Logger, now time.Time, targets []string) {
 	for _, target := range targets {
 		if socketID.MatchString(target) && target != strings.ToLower(target) {
 			continue
 		}
 		if kind := kindOfTarget(target); l.isDue(kind, now, false) {
-			if advice := core.AdviseOnTarget(e, target); advice != "" && l.isDue(kind, now, true) {
+			if advice := engine.AdviseOnTarget(e, target); advice != "" && l.isDue(kind, now, true) {
 				log.Warn("an event from Redis names a target that nobody can be in", "target", fmt.Sprintf("%.100s", target), "remedy", advice)
-			} else if advice == "" && core.IsAmbiguousTarget(e, target) && l.isDue(kind, now, true) {
+			} else if advice == "" && engine.IsAmbiguousTarget(e, target) && l.isDue(kind, now, true) {
 				log.Warn("an event from Redis names a room that may be meant as a user", "target", target,
 					"remedy", fmt.Sprintf("write key:%s for the room, or sub:%[1]s for the user", target))
 			}
@@ -49,7 +49,7 @@ func kindOfTarget(target string) string {
 	if strings.Trim(target, "0123456789abcdefABCDEF-") == "" {
 		return ""
 	}
-	if end := strings.IndexAny(target, core.TargetSeparators+"0123456789"); end >= 0 {
+	if end := strings.IndexAny(target, engine.TargetSeparators+"0123456789"); end >= 0 {
 		target = target[:end]
 	}
 	return target[:min(len(target), maxTargetKind)]

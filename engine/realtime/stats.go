@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/histogram"
 )
 
 // Stats holds the counters since New, for both protocols.
@@ -11,7 +12,7 @@ type Stats struct {
 	UsersRefused uint64                 // connections refused because the user had too many
 	Failed       map[engine.Code]uint64 // frames answered with an error
 	// Times has the count and the sum of seconds of each type of frame that has arrived, except hello, post and get.
-	Times map[string]engine.Distribution
+	Times map[string]histogram.Distribution
 }
 
 // failureCodes are all that a frame's error may have; otherCode stands for what is forgotten here.
@@ -43,12 +44,12 @@ func (f failures) count(code engine.Code) {
 }
 
 // frameTimes does not change after newFrameTimes.
-type frameTimes map[*clientFrame]*engine.Histogram
+type frameTimes map[*clientFrame]*histogram.Histogram
 
 func newFrameTimes() frameTimes {
 	times := frameTimes{}
 	for _, f := range commands {
-		times[f] = engine.NewHistogram()
+		times[f] = histogram.New()
 	}
 	return times
 }
@@ -59,7 +60,7 @@ func (h *Handler) Stats() Stats {
 	for code, n := range h.failures {
 		s.Failed[code] = n.Load()
 	}
-	s.Times = map[string]engine.Distribution{}
+	s.Times = map[string]histogram.Distribution{}
 	for f, seconds := range h.times {
 		if d := seconds.Read(); d.Count > 0 {
 			s.Times[f.name] = d

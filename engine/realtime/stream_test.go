@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
@@ -18,7 +19,7 @@ import (
 func TestStreamOverARestart(t *testing.T) {
 	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
-		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: engine.Rate{PerSecond: 20, Burst: 40}}})
+		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: ratelimit.Rate{PerSecond: 20, Burst: 40}}})
 		ann := n.register("ann")
 		n.room("lobby", ann)
 		c, ctx := n.dial(ann, f, ""), testContext(t)

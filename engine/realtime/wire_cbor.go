@@ -10,7 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 )
 
 // cborWire is klatch.v1.cbor: the same objects as in JSON, encoded as CBOR (RFC 8949), with
@@ -109,12 +109,12 @@ type messageNotice struct {
 }
 
 type cborFirstRoom struct {
-	core.FirstRoom
+	engine.FirstRoom
 	Items []message `json:"items,omitempty"`
 }
 
 type cborDetails struct {
-	core.DetailsNotice
+	engine.DetailsNotice
 	Quotes []message `json:"quotes,omitempty"`
 }
 
@@ -139,7 +139,7 @@ type cborActivityAck struct {
 }
 
 type cborActivityEntry struct {
-	engine.ActivityEntry
+	inbox.ActivityEntry
 	Message message  `json:"message"`
 	Root    *message `json:"root,omitempty"`
 }
@@ -151,13 +151,13 @@ func cborShape(notice any) any {
 		if len(n.Files) > 0 {
 			return &messageNotice{n.Type, cborMessage(n.Message), n.Author}
 		}
-	case *core.DetailsNotice:
+	case *engine.DetailsNotice:
 		details := &cborDetails{DetailsNotice: *n}
 		for _, m := range n.Quotes {
 			details.Quotes = append(details.Quotes, cborMessage(m))
 		}
 		return details
-	case *core.FirstRoom:
+	case *engine.FirstRoom:
 		first := &cborFirstRoom{FirstRoom: *n}
 		for _, m := range n.Items {
 			first.Items = append(first.Items, cborMessage(m))

@@ -6,10 +6,10 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/buffers"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 )
 
@@ -21,7 +21,7 @@ const compressFloor = 4 << 10
 func (c *connection) sendCompressed(a *getAck) bool {
 	l, ok := c.link.(*webSocketLink)
 	size := a.maxSize()
-	if !ok || l.wire != (jsonWire{}) || size < compressFloor || core.ReadQueueOf(c.handler.core, false).Busy() {
+	if !ok || l.wire != (jsonWire{}) || size < compressFloor || engine.ReadQueueOf(c.handler.engine, false).Busy() {
 		return false
 	}
 	text := a.appendJSON(buffers.Get(size))

@@ -9,10 +9,10 @@ import (
 
 	"github.com/lxzan/gws"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-var _ core.TimedConn = (*Conn)(nil)
+var _ engine.TimedConn = (*Conn)(nil)
 
 // These are the reasons why a connection ended, for Handler.Closed.
 var (
@@ -40,7 +40,7 @@ type Handler interface {
 	// code comes from the side that ended the connection first: CloseNoStatus if its close
 	// frame had no code, CloseAbnormal if there was no close frame. err is nil after an
 	// orderly end.
-	Closed(c *Conn, code core.CloseCode, err error)
+	Closed(c *Conn, code engine.CloseCode, err error)
 }
 
 // Conn is an accepted connection. Its methods may be called at any time from any goroutine,
@@ -83,7 +83,7 @@ type Conn struct {
 
 // ending holds the arguments of Handler.Closed.
 type ending struct {
-	code core.CloseCode
+	code engine.CloseCode
 	err  error
 }
 
@@ -145,9 +145,9 @@ func (c *Conn) Drained(ctx context.Context) error {
 // the descriptor, all within Config.CloseTimeout. It returns at once, and only the first
 // call has an effect. The reason is cut to 123 bytes of UTF-8. The code 0 means
 // CloseNormal.
-func (c *Conn) Close(code core.CloseCode, reason string) {
+func (c *Conn) Close(code engine.CloseCode, reason string) {
 	if code == 0 {
-		code = core.CloseNormal
+		code = engine.CloseNormal
 	}
 	c.shut(&ending{code: code}, closeFrame(code, reason), false)
 }

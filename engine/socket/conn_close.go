@@ -9,7 +9,7 @@ import (
 
 	"github.com/lxzan/gws"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // serve reads until the connection ends, completes the close and reports it. Or it reads
@@ -82,13 +82,13 @@ func nameOf(h Handler) string {
 // readEnded starts the close that fits the error with which gws stopped reading.
 func (c *Conn) readEnded(err error) {
 	s := &c.stream
-	code := core.CloseCode(s.closeCode)
+	code := engine.CloseCode(s.closeCode)
 	peer, isClose := err.(*gws.CloseError)
 	_, isViolation := s.err.(protocolError)
 	switch {
 	case isClose && !s.badClose():
 		s.ended = true
-		code = core.CloseCode(peer.Code)
+		code = engine.CloseCode(peer.Code)
 		if code == 0 {
 			code = CloseNoStatus
 		}
@@ -110,7 +110,7 @@ func (c *Conn) readEnded(err error) {
 // badClose reports whether gws found an error in the peer's close frame. Otherwise it never
 // answers with these codes.
 func (s *stream) badClose() bool {
-	code := core.CloseCode(s.closeCode)
+	code := engine.CloseCode(s.closeCode)
 	return code == closeProtocolError || code == closeInvalidPayload
 }
 
@@ -129,7 +129,7 @@ func (c *Conn) shut(e *ending, frame []byte, drop bool) bool {
 
 // evict is shut for a peer that does not read.
 func (c *Conn) evict(count *atomic.Uint64) {
-	e := &ending{code: core.CloseTooSlow, err: ErrTooSlow}
+	e := &ending{code: engine.CloseTooSlow, err: ErrTooSlow}
 	if c.shut(e, closeFrame(e.code, "too slow"), true) {
 		count.Add(1)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/klauspost/compress/flate"
 	"github.com/lxzan/gws"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
@@ -71,9 +71,9 @@ func gwsDeflate() gws.PermessageDeflate {
 
 // inflateCode returns the close code for a message that could not be decompressed, for
 // which gws blames the server. gws reports a message beyond the limit with this code too.
-func inflateCode(err error) core.CloseCode {
+func inflateCode(err error) engine.CloseCode {
 	if code, ok := err.(interface{ Uint16() uint16 }); ok {
-		return core.CloseCode(code.Uint16())
+		return engine.CloseCode(code.Uint16())
 	}
 	return closeInvalidPayload
 }

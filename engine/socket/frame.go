@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Opcodes of RFC 6455, section 5.2.
@@ -27,16 +27,16 @@ const (
 
 // These codes of RFC 6455, section 7.4.1, are reported, and never sent.
 const (
-	CloseNoStatus core.CloseCode = 1005 // the peer's close frame named no code
-	CloseAbnormal core.CloseCode = 1006 // the connection ended without a close frame
+	CloseNoStatus engine.CloseCode = 1005 // the peer's close frame named no code
+	CloseAbnormal engine.CloseCode = 1006 // the connection ended without a close frame
 )
 
 // Only this package sends these codes of the same section.
 const (
-	closeProtocolError  core.CloseCode = 1002
-	closeInvalidPayload core.CloseCode = 1007
-	closeTooLarge       core.CloseCode = 1009
-	closeInternalError  core.CloseCode = 1011
+	closeProtocolError  engine.CloseCode = 1002
+	closeInvalidPayload engine.CloseCode = 1007
+	closeTooLarge       engine.CloseCode = 1009
+	closeInternalError  engine.CloseCode = 1011
 )
 
 var pingFrame = newFrame(opPing, nil)
@@ -76,7 +76,7 @@ func headerSize(payload int) int {
 
 // closeFrame returns a close frame, with as much of the reason as fits. For CloseNoStatus
 // the frame has no code.
-func closeFrame(code core.CloseCode, reason string) []byte {
+func closeFrame(code engine.CloseCode, reason string) []byte {
 	if code == CloseNoStatus {
 		return newFrame(opClose, nil)
 	}

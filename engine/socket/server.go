@@ -11,7 +11,7 @@ import (
 
 	"github.com/lxzan/gws"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
@@ -98,7 +98,7 @@ func (s *Server) Config() Config { return s.config }
 func (s *Server) Do(f func()) { s.helpers.do(f) }
 
 // CloseAll closes every connection, as Conn.Close does. It returns at once.
-func (s *Server) CloseAll(code core.CloseCode, reason string) {
+func (s *Server) CloseAll(code engine.CloseCode, reason string) {
 	for _, c := range s.all() {
 		c.Close(code, reason)
 	}
@@ -112,7 +112,7 @@ func (s *Server) Close(ctx context.Context) error {
 	if !s.beginClose() {
 		return nil
 	}
-	s.CloseAll(core.CloseLeaving, "the server is going away")
+	s.CloseAll(engine.CloseLeaving, "the server is going away")
 	err := s.wait(ctx)
 	s.flushQueue.stop()
 	s.timerWheel.stop()

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // begin connects clients of Socket.IO v2, which do not send CONNECT.
@@ -70,7 +70,7 @@ func (c *connection) refuse(namespace string, err *Error) {
 	}
 	c.session.Send(plainFrame(TypeConnectError, namespace, encoded))
 	if c.refusals.Add(1) > int64(c.server.config.MaxNamespaces) {
-		c.end(ReasonForcedClose, core.CloseProtocolError, "refused too often")
+		c.end(ReasonForcedClose, engine.CloseProtocolError, "refused too often")
 	}
 }
 

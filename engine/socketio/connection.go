@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 var _ engineio.Handler = (*connection)(nil)
@@ -47,7 +47,7 @@ func (c *connection) Message(_ *engineio.Session, binary bool, data []byte) {
 	p, attachments, complete, err := c.decoder.add(binary, data)
 	if err != nil {
 		c.server.config.Logger.Debug("socketio: a packet is malformed", "session", c.session.Request().Name(), "err", err)
-		c.end(ReasonParseError, core.CloseProtocolError, err.Error())
+		c.end(ReasonParseError, engine.CloseProtocolError, err.Error())
 		return
 	}
 	switch {
@@ -65,7 +65,7 @@ func (c *connection) takesFrom(namespace []byte) bool {
 }
 
 func (c *connection) unexpected() {
-	c.end(ReasonForcedClose, core.CloseProtocolError, "a packet for a namespace that is not connected")
+	c.end(ReasonForcedClose, engine.CloseProtocolError, "a packet for a namespace that is not connected")
 }
 
 // route passes a packet to the socket of its namespace.
@@ -102,7 +102,7 @@ func (s *Socket) handle(p *parsed, attachments [][]byte) {
 }
 
 // end closes the session. The sockets receive the first reason given.
-func (c *connection) end(reason string, code core.CloseCode, text string) {
+func (c *connection) end(reason string, code engine.CloseCode, text string) {
 	c.cause.CompareAndSwap(nil, &reason)
 	c.session.Close(code, text)
 }

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // listeners holds a program's functions for one socket. It is the socket's Receiver, and
@@ -131,7 +131,7 @@ func (n *Namespace) welcome(s *Socket) {
 // later queues work in the mailbox. If the mailbox stays full the connection ends.
 func (l *listeners) later(s *Socket, size int, do func()) {
 	if !l.box.put(size, do) {
-		s.conn.end(ReasonBusy, core.CloseTooSlow, "the server does not keep up with the events")
+		s.conn.end(ReasonBusy, engine.CloseTooSlow, "the server does not keep up with the events")
 	}
 }
 

@@ -3,7 +3,7 @@ package socketio
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // socket returns the socket in a namespace; nil if there is none.
@@ -68,7 +68,7 @@ func (c *connection) expire() {
 	in := c.inAnyLocked()
 	c.mu.Unlock()
 	if !in {
-		c.end(ReasonForcedClose, core.CloseNormal, "connected to no namespace")
+		c.end(ReasonForcedClose, engine.CloseNormal, "connected to no namespace")
 	}
 }
 
@@ -77,5 +77,5 @@ func (c *connection) disconnectAll() {
 	for _, s := range c.all() {
 		s.Disconnect(false)
 	}
-	c.end(ReasonServerDisconnect, core.CloseNormal, "disconnected")
+	c.end(ReasonServerDisconnect, engine.CloseNormal, "disconnected")
 }

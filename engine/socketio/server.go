@@ -16,13 +16,13 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // closeInternalError is RFC 6455's code for a server that failed.
-const closeInternalError core.CloseCode = 1011
+const closeInternalError engine.CloseCode = 1011
 
 // Server serves Socket.IO clients. It is its main namespace, "/", too.
 type Server struct {

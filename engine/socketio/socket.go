@@ -6,12 +6,12 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
-var _ core.Conn = (*Socket)(nil)
+var _ engine.Conn = (*Socket)(nil)
 
 // Receiver is told what happens on a socket of a raw namespace. It runs on the
 // goroutine that reads the connection: while it does nothing more is read, so it
@@ -183,7 +183,7 @@ func (s *Socket) Queued() int { return s.session.Queued() }
 
 // Close ends the whole connection, with all its namespaces: the client sees
 // "transport close", not a disconnect, and comes back.
-func (s *Socket) Close(code core.CloseCode, text string) { s.conn.end(ReasonForcedClose, code, text) }
+func (s *Socket) Close(code engine.CloseCode, text string) { s.conn.end(ReasonForcedClose, code, text) }
 
 // Disconnect takes the client out of the namespace; it does not reconnect by
 // itself then. With all it is taken out of all namespaces and the connection ends.

@@ -3,11 +3,11 @@ package feature
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Every protocol calls Access.Admit before it reads a request, and Operation.Serve then checks the room
-// that the request names. The core's own routes and frames check their room in core.Engine.Enter, so posts
+// that the request names. The core's own routes and frames check their room in engine.Engine.Enter, so posts
 // and cached reads do that only once.
 //
 // The core enforces scopes, guests and the administrator's role again wherever they grant something: a
@@ -43,15 +43,15 @@ const (
 )
 
 var (
-	errUndeclared = &core.Error{Code: core.CodeForbidden, Message: "this operation declares no access class"}
-	errRooms      = &core.Error{Code: core.CodeForbidden, Message: "this token is limited to reading and posting in some rooms"}
-	errGuest      = &core.Error{Code: core.CodeForbidden, Message: "guests cannot create or manage rooms"}
+	errUndeclared = &engine.Error{Code: engine.CodeForbidden, Message: "this operation declares no access class"}
+	errRooms      = &engine.Error{Code: engine.CodeForbidden, Message: "this token is limited to reading and posting in some rooms"}
+	errGuest      = &engine.Error{Code: engine.CodeForbidden, Message: "guests cannot create or manage rooms"}
 )
 
 // Admit decides whether a caller may use an operation of this class. It returns the identity for this one
 // request, with which a backend token may read private rooms. Unless the class is for administrators or
 // the token is a backend's, it reads and allocates nothing.
-func (a Access) Admit(ctx context.Context, e *core.Engine, who *core.Identity) (*core.Identity, error) {
+func (a Access) Admit(ctx context.Context, e *engine.Engine, who *engine.Identity) (*engine.Identity, error) {
 	var reads, inRooms bool
 	switch a {
 	case Public, AnyToken:
@@ -66,10 +66,10 @@ func (a Access) Admit(ctx context.Context, e *core.Engine, who *core.Identity) (
 	default:
 		return who, errUndeclared
 	}
-	switch scope := core.ScopeOf(who); {
+	switch scope := engine.ScopeOf(who); {
 	case scope == nil:
 	case scope.ReadOnly && !reads:
-		return who, core.ErrReadOnly
+		return who, engine.ErrReadOnly
 	case scope.HasRooms() && !inRooms:
 		return who, errRooms
 	case reads && IsBackend(e, who):
@@ -88,9 +88,9 @@ func (o *Operation) admitRoom(c *Call) error {
 		return nil // administrators also manage rooms that they cannot read
 	}
 	if o.TakesRoom() {
-		_, err := c.Engine.Authorize(c.Who, c.Room, core.RightRead)
+		_, err := c.Engine.Authorize(c.Who, c.Room, engine.RightRead)
 		// A member whose ban has just arrived from another node knows the room, and may still leave it.
-		if err != nil && (err != core.ErrRoomBan || o.Access != RoomWrite) {
+		if err != nil && (err != engine.ErrRoomBan || o.Access != RoomWrite) {
 			return err
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 var wordStart = regexp.MustCompile(`([a-z])([A-Z])`)
@@ -23,7 +23,7 @@ var auditedTexts = []string{
 }
 
 // AuditInput adds the input of a request to its entry of the audit log.
-func AuditInput(e *core.Engine, entry *core.AuditEntry, input any) {
+func AuditInput(e *engine.Engine, entry *engine.AuditEntry, input any) {
 	var fields map[string]json.RawMessage
 	if text, err := json.Marshal(input); err != nil || json.Unmarshal(text, &fields) != nil {
 		return

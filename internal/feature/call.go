@@ -8,19 +8,19 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Call is one request.
 type Call struct {
-	Engine *core.Engine
-	Who    *core.Identity // may be the operator, below /admin
-	Admin  bool           // the route is below /admin, so the caller is an administrator or the operator
+	Engine *engine.Engine
+	Who    *engine.Identity // may be the operator, below /admin
+	Admin  bool             // the route is below /admin, so the caller is an administrator or the operator
 
-	Room    core.ID           // {room}; the caller may see or administer it, but their role in it is not checked yet
-	Message core.ID           // {id}; may not exist
-	User    core.ID           // the account of /admin/users/{user}
-	Object  core.ID           // see Operation.Object; may not exist
+	Room    engine.ID         // {room}; the caller may see or administer it, but their role in it is not checked yet
+	Message engine.ID         // {id}; may not exist
+	User    engine.ID         // the account of /admin/users/{user}
+	Object  engine.ID         // see Operation.Object; may not exist
 	Path    map[string]string // the parameters of the path as they were sent; nil for a frame
 	Query   url.Values        // nil for a frame
 
@@ -35,8 +35,8 @@ type Call struct {
 	Client Client // nil for a frame
 	Cookie bool   // the token came in the session's cookie
 
-	Receipt core.Receipt // of the write; the protocol passes it to the client
-	Session string       // a token that replaces the caller's; a browser gets it as its cookie
+	Receipt engine.Receipt // of the write; the protocol passes it to the client
+	Session string         // a token that replaces the caller's; a browser gets it as its cookie
 
 	Unconfirmed bool // the write is stored, but another node may act without it; needs Operation.Confirms
 }
@@ -48,30 +48,30 @@ type Client interface {
 	PageURL() *url.URL
 }
 
-// Update writes records, as core.Engine.Update does.
-func (c *Call) Update(ctx context.Context, change func(*core.Update) error) (err error) {
+// Update writes records, as engine.Engine.Update does.
+func (c *Call) Update(ctx context.Context, change func(*engine.Update) error) (err error) {
 	c.Receipt, err = c.Engine.Update(ctx, change)
 	return err
 }
 
 // Done returns the result of a write that has no output.
-func (c *Call) Done(receipt core.Receipt, err error) (None, error) {
+func (c *Call) Done(receipt engine.Receipt, err error) (None, error) {
 	c.Receipt = receipt
 	return None{}, err
 }
 
 // FindRoom returns the room that a field of an administrator's input names: any room, by its id,
 // name, key or title.
-func (c *Call) FindRoom(field, ref string) (core.Room, error) {
+func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
 	if ref == "" {
-		return core.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
+		return engine.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
 	}
-	var room core.Room
+	var room engine.Room
 	id, err := c.Engine.FindRoom(ref)
-	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, core.ErrNotFound) {
+	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, engine.ErrNotFound) {
 		id, err = c.Engine.FindRoom(name) // as people write it in a chat
 	}
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		id, err = c.Engine.RoomTitled(strings.TrimPrefix(ref, "#"))
 	}
 	if err == nil {
@@ -80,7 +80,7 @@ func (c *Call) FindRoom(field, ref string) (core.Room, error) {
 	if err == nil {
 		room, err = c.Engine.Store().Room(id)
 	}
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		err = Invalid(field, "unknown", fmt.Sprintf("there is no room %.100q", ref))
 	}
 	return room, err

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Parameter is a parameter of a route, an argument or flag of a command, or both. For a field of the
@@ -80,7 +80,7 @@ func Rows[T any](titles string, items []T, row func(T) []string) [][]string {
 }
 
 // TimeText formats a time for people, without milliseconds.
-func TimeText(t core.Time) string {
+func TimeText(t engine.Time) string {
 	if t == 0 {
 		return "-"
 	}
@@ -88,7 +88,7 @@ func TimeText(t core.Time) string {
 }
 
 // ActorText returns the id of an administrator; the zero id is the operator.
-func ActorText(id core.ID) string {
+func ActorText(id engine.ID) string {
 	if id.IsZero() {
 		return "operator"
 	}

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"regexp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Endpoint is a URL to which another program posts in a format of its own. The token at the end of
@@ -18,7 +18,7 @@ type Endpoint struct {
 	MaxBody int64
 	// Page, if set, redirects a GET to the page, with this and the token as the fragment.
 	Page string
-	// Find returns the object of a token. The error matches core.ErrNotFound if there is none.
-	Find  func(e *core.Engine, token string) (core.ID, error)
-	Serve func(ctx context.Context, e *core.Engine, object core.ID, header http.Header, body []byte) error
+	// Find returns the object of a token. The error matches engine.ErrNotFound if there is none.
+	Find  func(e *engine.Engine, token string) (engine.ID, error)
+	Serve func(ctx context.Context, e *engine.Engine, object engine.ID, header http.Header, body []byte) error
 }

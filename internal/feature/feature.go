@@ -1,5 +1,5 @@
 // Package feature is what a feature declares to become part of klatch. A feature is one package
-// with its records (core.RecordType), its rules and its operations; CONTRIBUTING.md has an example.
+// with its records (engine.RecordType), its rules and its operations; CONTRIBUTING.md has an example.
 //
 // # Data flow
 //
@@ -7,7 +7,7 @@
 // engine/api serves each operation as a route, engine/realtime as a frame of WebSocket and
 // Socket.IO, and cli/admin as a command. They authenticate the caller, apply the rate limits, find
 // the room or message that the request names, and decode the input. Its Access decides who reaches
-// an operation, which checks roles (core.Engine.Authorize) and does the work. Schemas and reference pages are
+// an operation, which checks roles (engine.Engine.Authorize) and does the work. Schemas and reference pages are
 // generated from the same list. A node turns its flags into Settings, and passes the list to Start.
 //
 // # Rejected alternatives
@@ -22,7 +22,7 @@ import (
 	"context"
 	"reflect"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -43,7 +43,7 @@ type Feature struct {
 	Start Starter
 	// PersonalData, if set, returns a readable summary for a user's download, which has their Personal
 	// records anyway. It has no secrets.
-	PersonalData func(ctx context.Context, e *core.Engine, user core.ID) (any, error)
+	PersonalData func(ctx context.Context, e *engine.Engine, user engine.ID) (any, error)
 	// WaysIn, if set, lists what it stores that opens an account. A recovery shows and ends those.
 	WaysIn WaysIn
 	// CheckEdit, if set, can refuse the edit of a message, on every protocol.

@@ -5,33 +5,33 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Invalid returns the error for a field of the input. The code is required, malformed, unknown or
 // too_long.
 func Invalid(field, code, message string) error {
-	return &core.Error{Code: core.CodeInvalidField, Message: message, Fields: []core.FieldError{{Field: field, Code: code}}}
+	return &engine.Error{Code: engine.CodeInvalidField, Message: message, Fields: []engine.FieldError{{Field: field, Code: code}}}
 }
 
 // Unchecked marks the refusal of a message that moderation could not check, as opposed to one that it
 // has rejected.
-var Unchecked = core.FieldError{Field: "body", Code: "unchecked"}
+var Unchecked = engine.FieldError{Field: "body", Code: "unchecked"}
 
-// Unknown converts core.ErrNotFound to an error of the field that names a user or room of some kind.
+// Unknown converts engine.ErrNotFound to an error of the field that names a user or room of some kind.
 func Unknown(field, kind string, err error) error {
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return Invalid(field, "unknown", "there is no such "+kind)
 	}
 	return err
 }
 
 // IDField parses a field that holds an ID. An absent field is the zero ID.
-func IDField(field, value string) (core.ID, error) {
+func IDField(field, value string) (engine.ID, error) {
 	if value == "" {
-		return core.ID{}, nil
+		return engine.ID{}, nil
 	}
-	id, err := core.ParseID(value)
+	id, err := engine.ParseID(value)
 	if err != nil {
 		return id, Invalid(field, "malformed", field+" must be an id")
 	}
@@ -40,11 +40,11 @@ func IDField(field, value string) (core.ID, error) {
 
 // IDParameter parses an ID in the query. An absent one is the zero ID. An ID of all zeros
 // means the position before everything, so that after it comes the first page.
-func IDParameter(q url.Values, name string) (core.ID, error) {
+func IDParameter(q url.Values, name string) (engine.ID, error) {
 	if !q.Has(name) {
-		return core.ID{}, nil
+		return engine.ID{}, nil
 	}
-	id, err := core.ParseID(q.Get(name))
+	id, err := engine.ParseID(q.Get(name))
 	if err != nil {
 		return id, Invalid(name, "malformed", name+" must be an id")
 	}
@@ -55,7 +55,7 @@ func IDParameter(q url.Values, name string) (core.ID, error) {
 }
 
 // TimeField reads an optional time. It rejects times that the engine would take for none.
-func TimeField(field string, t *core.Time) (core.Time, error) {
+func TimeField(field string, t *engine.Time) (engine.Time, error) {
 	if t == nil {
 		return 0, nil
 	}

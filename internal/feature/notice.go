@@ -3,7 +3,7 @@ package feature
 import (
 	"reflect"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Notice is a frame that sessions receive when a record changes.
@@ -11,34 +11,34 @@ type Notice struct {
 	Frame   string // the value of its field type
 	Summary string
 	Type    reflect.Type // a named struct
-	Class   core.NoticeClass
-	Source  core.RecordNotice
+	Class   engine.NoticeClass
+	Source  engine.RecordNotice
 	Live    bool // it has no Source: see LiveState
 	// Watched is the frame that watching sessions receive in its place; nil if that has the same type.
 	Watched *Notice
 }
 
-// Notify returns the notice of a type of record. See core.RecordType.Notice. A notice that any member can
-// cause for a whole room or server must not be core.Prompt.
-func Notify[T, N any](class core.NoticeClass, frame, summary string, records core.RecordType[T], notice func(r core.Record[T], found bool) *N) Notice {
-	source := records.Notice(func(r core.Record[T], found bool) any {
+// Notify returns the notice of a type of record. See engine.RecordType.Notice. A notice that any member can
+// cause for a whole room or server must not be engine.Prompt.
+func Notify[T, N any](class engine.NoticeClass, frame, summary string, records engine.RecordType[T], notice func(r engine.Record[T], found bool) *N) Notice {
+	source := records.Notice(func(r engine.Record[T], found bool) any {
 		if n := notice(r, found); n != nil {
 			return n
 		}
 		return nil
 	})
-	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: class, Source: core.WithClass(source, class, nil)}
+	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: class, Source: engine.WithClass(source, class, nil)}
 }
 
-// LiveState returns the notice of a state that the feature passes to core.SetLiveState. Only watching
+// LiveState returns the notice of a state that the feature passes to engine.SetLiveState. Only watching
 // sessions receive it.
 func LiveState[N any](frame, summary string) Notice {
-	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: core.Folded, Live: true}
+	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: engine.Folded, Live: true}
 }
 
 // WithState gives a passing or folded notice the state that watching sessions receive in its place.
-func (n Notice) WithState(read func(e *core.Engine, o core.RecordOwner, key string) (core.SubjectState, error)) Notice {
-	n.Source = core.WithClass(n.Source, n.Class, read)
+func (n Notice) WithState(read func(e *engine.Engine, o engine.RecordOwner, key string) (engine.SubjectState, error)) Notice {
+	n.Source = engine.WithClass(n.Source, n.Class, read)
 	return n
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Operation is one thing that a caller can ask for.
@@ -23,17 +23,17 @@ type Operation struct {
 	// Paged adds Limit and After to a GET, its frame and its command, and a Link header to its response.
 	// With Whole, a request that has neither gets the whole list, as clients of earlier releases expect.
 	Paged, Whole bool
-	Creates      bool        // the status is 201
-	Optional     bool        // a request may omit the input
-	Names        bool        // the input or the query names users or rooms, so a name may be ambiguous
-	Costly       bool        // a read that counts against the rate limit of writes
-	Confirms     bool        // it may set Call.Unconfirmed
-	Signs        bool        // it stores nothing, as when it signs a token, so the response has no durability
-	Errors       []core.Code // the codes that it adds to those of every route
-	ReplacedBy   string      // deprecates the route, and names the one to use
+	Creates      bool          // the status is 201
+	Optional     bool          // a request may omit the input
+	Names        bool          // the input or the query names users or rooms, so a name may be ambiguous
+	Costly       bool          // a read that counts against the rate limit of writes
+	Confirms     bool          // it may set Call.Unconfirmed
+	Signs        bool          // it stores nothing, as when it signs a token, so the response has no durability
+	Errors       []engine.Code // the codes that it adds to those of every route
+	ReplacedBy   string        // deprecates the route, and names the one to use
 	// Shared, if set, lets callers share one encoded response of a GET without parameters. It runs for each
 	// request, and returns what the output depends on, or nil if this caller may not see the common one.
-	Shared func(e *core.Engine, who *core.Identity) []core.Subject
+	Shared func(e *engine.Engine, who *engine.Identity) []engine.Subject
 	// Audited puts the operation into the audit log also when it is not called below /admin. AuditAs
 	// replaces the name of its action there; "-" keeps it out of the log.
 	Audited bool
@@ -73,7 +73,7 @@ type Operation struct {
 }
 
 // Conflict and NotFound are common values of Operation.Errors.
-var Conflict, NotFound = []core.Code{core.CodeConflict}, []core.Code{core.CodeNotFound}
+var Conflict, NotFound = []engine.Code{engine.CodeConflict}, []engine.Code{engine.CodeNotFound}
 
 // TakesRoom reports whether a request names a room, or a message of it.
 func (o *Operation) TakesRoom() bool { return strings.Contains(o.Path, "{room}") }
@@ -147,7 +147,7 @@ func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) e
 	if !o.Audited || c.Admin { // engine/api audits all routes below /admin
 		return o.Run(ctx, c, decode)
 	}
-	entry := &core.AuditEntry{Action: cmp.Or(o.AuditAs, AuditAction(o.ID)), By: c.Who.User, Room: c.Room}
+	entry := &engine.AuditEntry{Action: cmp.Or(o.AuditAs, AuditAction(o.ID)), By: c.Who.User, Room: c.Room}
 	if !c.Message.IsZero() {
 		entry.Object = c.Message.String()
 	}
@@ -155,7 +155,7 @@ func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) e
 		entry.User, _ = c.Engine.UserID(ref) // the operation reports an unknown one
 	}
 	c.Audit = func(input any) { AuditInput(c.Engine, entry, input) }
-	return o.Run(core.WithAudit(ctx, entry), c, func(input any) error {
+	return o.Run(engine.WithAudit(ctx, entry), c, func(input any) error {
 		err := decode(input)
 		c.Audit(input)
 		return err

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
@@ -23,7 +23,7 @@ var (
 // DefaultLimit is the limit of a request that has none.
 const DefaultLimit = 50
 
-// ParseLimit returns the requested number of items, from 1 to core.MaxPage.
+// ParseLimit returns the requested number of items, from 1 to engine.MaxPage.
 func ParseLimit(q url.Values) (int, error) {
 	if !q.Has("limit") {
 		return DefaultLimit, nil
@@ -31,12 +31,12 @@ func ParseLimit(q url.Values) (int, error) {
 	digits := q.Get("limit")
 	n, err := strconv.ParseUint(digits, 10, 64)
 	if errors.Is(err, strconv.ErrRange) && strings.Trim(digits, "0123456789") == "" { // ParseUint stops at the overflow, before it has read all characters
-		return core.MaxPage, nil
+		return engine.MaxPage, nil
 	}
 	if err != nil || n < 1 {
 		return 0, Invalid("limit", "malformed", "limit must be a number from 1 to 200")
 	}
-	return int(min(n, core.MaxPage)), nil
+	return int(min(n, engine.MaxPage)), nil
 }
 
 // List is a page of anything except messages. Give it a name for its schema: type banList List[Ban].
@@ -80,12 +80,12 @@ func Fitted[T, Cursor any](n int, read func(n int) ([]T, Cursor, error)) ([]T, C
 
 // Page reads the page that a call asks for, of a list whose cursor is an ID. read returns at most n items,
 // and the ID to continue after, which is zero at the end.
-func Page[T any](c *Call, read func(after core.ID, n int) ([]T, core.ID, error)) (List[T], error) {
+func Page[T any](c *Call, read func(after engine.ID, n int) ([]T, engine.ID, error)) (List[T], error) {
 	after, err := IDField("after", c.After)
 	if err != nil {
 		return List[T]{}, err
 	}
-	items, next, err := Fitted(c.Limit, func(n int) ([]T, core.ID, error) { return read(after, n) })
+	items, next, err := Fitted(c.Limit, func(n int) ([]T, engine.ID, error) { return read(after, n) })
 	if !next.IsZero() {
 		c.Next = next.String()
 	}
@@ -94,8 +94,8 @@ func Page[T any](c *Call, read func(after core.ID, n int) ([]T, core.ID, error))
 
 // Cut sorts a list that is in memory, newest first, and returns the page that a call asks for. The cursor
 // is a place in that order, so it stays valid when its item is removed.
-func Cut[T any](c *Call, items []T, place func(T) (core.Time, core.ID)) ([]T, error) {
-	compare := func(item T, at core.Time, id core.ID) int {
+func Cut[T any](c *Call, items []T, place func(T) (engine.Time, engine.ID)) ([]T, error) {
+	compare := func(item T, at engine.Time, id engine.ID) int {
 		itemAt, itemID := place(item)
 		return cmp.Or(cmp.Compare(at, itemAt), id.Compare(itemID))
 	}
@@ -106,11 +106,11 @@ func Cut[T any](c *Call, items []T, place func(T) (core.Time, core.ID)) ([]T, er
 	if c.After != "" {
 		at, text, _ := strings.Cut(c.After, "-")
 		ms, badTime := strconv.ParseInt(at, 10, 64)
-		id, badID := core.ParseID(text)
+		id, badID := engine.ParseID(text)
 		if badTime != nil || badID != nil {
 			return nil, Invalid("after", "malformed", "after must be next of the previous page")
 		}
-		items = slices.DeleteFunc(items, func(item T) bool { return compare(item, core.Time(ms), id) <= 0 })
+		items = slices.DeleteFunc(items, func(item T) bool { return compare(item, engine.Time(ms), id) <= 0 })
 	}
 	if n := min(c.Limit, pagesize.Fit(items)); c.Limit > 0 && n < len(items) {
 		at, id := place(items[n-1])
@@ -133,9 +133,9 @@ func BoolParameter(q url.Values, name string) (bool, error) {
 
 // PageOfIDs returns the first limit IDs of a list that may hold one more. next is the ID to
 // continue after; zero at the end.
-func PageOfIDs(ids []core.ID, limit int) (page []core.ID, next core.ID) {
+func PageOfIDs(ids []engine.ID, limit int) (page []engine.ID, next engine.ID) {
 	if len(ids) <= limit {
-		return ids, core.ID{}
+		return ids, engine.ID{}
 	}
 	return ids[:limit], ids[limit-1]
 }

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Problem is something that can be wrong with a running node, and that an administrator can fix.
@@ -20,7 +20,7 @@ type Problem struct {
 	// After is how long Find must report the problem before it is listed; at most 45 seconds.
 	After time.Duration
 	// Find returns what it has observed, without secrets, or "" if all is well. It does not wait for the network.
-	Find func(e *core.Engine, now time.Time) string
+	Find func(e *engine.Engine, now time.Time) string
 }
 
 // Attempts remembers whether requests to another server fail. It is safe for concurrent use.

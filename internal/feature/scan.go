@@ -1,6 +1,6 @@
 package feature
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // Administrators' lists can be narrowed. There is no index of bots, administrators or the words of
 // room names: a page scans at most maxScanned records, so it may be short or empty although there
@@ -17,12 +17,12 @@ type ListFilter struct {
 // ScannedPage collects the matches of a scan.
 type ScannedPage struct {
 	Limit, scanned int
-	IDs            []core.ID
-	last, Next     core.ID
+	IDs            []engine.ID
+	last, Next     engine.ID
 }
 
 // Add takes the next record, and reports whether the scan continues.
-func (p *ScannedPage) Add(id core.ID, matches bool) bool {
+func (p *ScannedPage) Add(id engine.ID, matches bool) bool {
 	if p.scanned == maxScanned || matches && len(p.IDs) == p.Limit {
 		p.Next = p.last
 		return false

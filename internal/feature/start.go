@@ -5,19 +5,19 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Settings holds the settings of a node's features. Each value has a type that its feature declares.
 type Settings []any
 
-// Starter starts a feature's service on one engine. It keeps the service in a core.Slot if operations or
+// Starter starts a feature's service on one engine. It keeps the service in a engine.Slot if operations or
 // later features need it. stop ends its goroutines and empties the slot; it is nil if nothing has started.
-type Starter func(e *core.Engine, settings Settings) (stop func() error, err error)
+type Starter func(e *engine.Engine, settings Settings) (stop func() error, err error)
 
 // With returns the Starter of a feature whose settings are an S. Without an S it starts nothing.
-func With[S any](start func(*core.Engine, S) (stop func() error, err error)) Starter {
-	return func(e *core.Engine, settings Settings) (func() error, error) {
+func With[S any](start func(*engine.Engine, S) (stop func() error, err error)) Starter {
+	return func(e *engine.Engine, settings Settings) (func() error, error) {
 		for _, s := range settings {
 			if s, ok := s.(S); ok {
 				return start(e, s)
@@ -29,7 +29,7 @@ func With[S any](start func(*core.Engine, S) (stop func() error, err error)) Sta
 
 // Start starts features in order. stop stops them in reverse order; call it before the engine and its
 // cluster close. After an error none of them runs.
-func Start(e *core.Engine, list []Feature, settings Settings) (stop func() error, err error) {
+func Start(e *engine.Engine, list []Feature, settings Settings) (stop func() error, err error) {
 	var stops []func() error
 	stop = func() (err error) {
 		for _, stop := range slices.Backward(stops) {
@@ -53,8 +53,8 @@ func Start(e *core.Engine, list []Feature, settings Settings) (stop func() error
 }
 
 // Offer tells clients that an optional feature has started, in the field features of ready.
-func Offer(e *core.Engine, name string) {
-	slot, names := core.Slot[core.Offered](e), core.Offered{name}
+func Offer(e *engine.Engine, name string) {
+	slot, names := engine.Slot[engine.Offered](e), engine.Offered{name}
 	if before := slot.Load(); before != nil {
 		names = slices.Concat(*before, names)
 	}

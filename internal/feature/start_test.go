@@ -7,7 +7,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -18,12 +18,12 @@ func TestStart(t *testing.T) {
 	var steps []string
 	errStart, errStop := errors.New("cannot start"), errors.New("cannot stop")
 	named := func(name string) feature.Feature {
-		return feature.Feature{Start: feature.With(func(_ *core.Engine, s suffix) (func() error, error) {
+		return feature.Feature{Start: feature.With(func(_ *engine.Engine, s suffix) (func() error, error) {
 			steps = append(steps, "+"+name+string(s))
 			return func() error { steps = append(steps, "-"+name); return errStop }, nil
 		})}
 	}
-	broken := feature.Feature{Name: "broken", Start: feature.With(func(*core.Engine, int) (func() error, error) { return nil, errStart })}
+	broken := feature.Feature{Name: "broken", Start: feature.With(func(*engine.Engine, int) (func() error, error) { return nil, errStart })}
 	list := []feature.Feature{named("a"), {}, named("b"), broken, named("c")}
 
 	stop, err := feature.Start(nil, list, feature.Settings{"another type", suffix("1")}) // none for broken

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/appusers"
@@ -92,7 +92,7 @@ var All = append(basic,
 
 // Records returns the types of record of the core and of all features.
 func Records() lifecycle.Catalog {
-	all := slices.Clone(core.OwnRecords)
+	all := slices.Clone(engine.OwnRecords)
 	for _, f := range All {
 		all = append(all, f.Records...)
 	}
@@ -100,8 +100,10 @@ func Records() lifecycle.Catalog {
 }
 
 // Install tells an engine what the features declare. Each protocol calls it, and so does a node.
-func Install(e *core.Engine) {
-	core.Slot[core.AdminCondition](e).Store(new(core.AdminCondition(accounts.WithholdsAdmin)))
+func Install(e *engine.Engine) {
+	engine.Slot[engine.AdminCondition](e).Store(new(engine.AdminCondition(accounts.WithholdsAdmin)))
+	groups.Install(e)
+	formernames.Install(e)
 	recovery.Declare(e, All...)
 	references.Declare(e, Records())
 	feature.CheckEdits(e, All...)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -19,15 +19,15 @@ import (
 )
 
 // servicesOf returns the services that run on an engine.
-func servicesOf(e *core.Engine) []any {
+func servicesOf(e *engine.Engine) []any {
 	return slices.DeleteFunc([]any{
-		core.Slot[email.Mailer](e).Load(), core.Slot[erasure.Service](e).Load(), core.Slot[notify.Rule](e).Load(),
-		core.Slot[outgoing.Sender](e).Load(), core.Slot[push.Sender](e).Load(),
+		engine.Slot[email.Mailer](e).Load(), engine.Slot[erasure.Service](e).Load(), engine.Slot[notify.Rule](e).Load(),
+		engine.Slot[outgoing.Sender](e).Load(), engine.Slot[push.Sender](e).Load(),
 	}, func(s any) bool { return reflect.ValueOf(s).IsNil() })
 }
 
 func TestTwoEnginesShareNothing(t *testing.T) {
-	x, other := enginetest.NewTeam(t, linkpreview.Feature), enginetest.Open(t, core.Config{})
+	x, other := enginetest.NewTeam(t, linkpreview.Feature), enginetest.Open(t, engine.Config{})
 	off := outbound.Config{Off: true}
 	start := func(n *enginetest.Node, previews outbound.Config) {
 		stop, err := feature.Start(n.Engine, features.All, feature.Settings{

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Appender is a value with an encoder of its own.
@@ -50,7 +50,7 @@ func List[T any](b []byte, items []T, item func([]byte, *T) []byte) []byte {
 }
 
 // ID appends the quoted text of ID.MarshalText.
-func ID(b []byte, id core.ID) []byte {
+func ID(b []byte, id engine.ID) []byte {
 	if b = append(b, '"'); !id.IsZero() {
 		b, _ = id.AppendText(b)
 	}
@@ -58,7 +58,7 @@ func ID(b []byte, id core.ID) []byte {
 }
 
 // OptionalID appends an ID or null.
-func OptionalID(b []byte, id *core.ID) []byte {
+func OptionalID(b []byte, id *engine.ID) []byte {
 	if id == nil {
 		return append(b, "null"...)
 	}
@@ -66,7 +66,7 @@ func OptionalID(b []byte, id *core.ID) []byte {
 }
 
 // Time appends the quoted text of Time.MarshalText.
-func Time(b []byte, t core.Time) []byte {
+func Time(b []byte, t engine.Time) []byte {
 	at := t.Std()
 	b = at.AppendFormat(append(b, '"'), time.RFC3339)
 	ms := at.Nanosecond() / 1e6

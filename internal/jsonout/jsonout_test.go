@@ -11,7 +11,7 @@ import (
 
 	jsonv2 "github.com/go-json-experiment/json"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/details"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/jsonout"
@@ -30,7 +30,7 @@ func fill(rng *rand.Rand, v reflect.Value, text string) {
 	case reflect.Int, reflect.Int64:
 		v.SetInt(rng.Int64N(1 << 42))
 	case reflect.Uint8:
-		v.SetUint(rng.Uint64N(uint64(core.RoleOwner) + 1))
+		v.SetUint(rng.Uint64N(uint64(engine.RoleOwner) + 1))
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
 		fill(rng, v.Elem(), text)
@@ -42,7 +42,7 @@ func fill(rng *rand.Rand, v reflect.Value, text string) {
 		item := reflect.New(v.Type().Elem()).Elem()
 		fill(rng, item, text)
 		v.Set(reflect.MakeMap(v.Type()))
-		v.SetMapIndex(reflect.ValueOf(core.ID{1}), item)
+		v.SetMapIndex(reflect.ValueOf(engine.ID{1}), item)
 	case reflect.Slice:
 		if v.Type() == reflect.TypeFor[json.RawMessage]() {
 			v.SetBytes([]byte([]string{"", `{"a": ["<b>", 1]}`, "null", text}[rng.IntN(3+rng.IntN(2))]))
@@ -59,9 +59,9 @@ func fill(rng *rand.Rand, v reflect.Value, text string) {
 	}
 }
 
-type page core.Page
+type page engine.Page
 
-func (p *page) AppendJSON(b []byte) ([]byte, error) { return jsonout.Page(b, (*core.Page)(p)) }
+func (p *page) AppendJSON(b []byte) ([]byte, error) { return jsonout.Page(b, (*engine.Page)(p)) }
 
 func FuzzEqualsEncodingJSON(f *testing.F) {
 	f.Add(uint64(1), "a \"b\" \\ / <&> \b\f\n\r\t\x00\x7f é\u2028\u2029\ufffd😀\xff.")
@@ -83,7 +83,7 @@ func FuzzEqualsEncodingJSON(f *testing.F) {
 }
 
 func BenchmarkMessage(b *testing.B) {
-	m, buf := &core.Message{ID: core.ID{1}, Room: core.ID{2}, User: core.ID{3}, At: 1 << 40, Body: strings.Repeat("word ", 20)}, make([]byte, 0, 1024)
+	m, buf := &engine.Message{ID: engine.ID{1}, Room: engine.ID{2}, User: engine.ID{3}, At: 1 << 40, Body: strings.Repeat("word ", 20)}, make([]byte, 0, 1024)
 	for name, encode := range map[string]func() error{
 		"jsonout":    func() error { _, err := jsonout.Message(buf, m); return err },
 		"standard":   func() error { return json.NewEncoder(io.Discard).Encode(m) },

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Message appends a message. It fails if the message's data is not JSON.
-func Message(b []byte, m *core.Message) (_ []byte, err error) {
+func Message(b []byte, m *engine.Message) (_ []byte, err error) {
 	b = ID(append(b, `{"id":`...), m.ID)
 	b = ID(append(b, `,"room":`...), m.Room)
 	b = ID(append(b, `,"user":`...), m.User)
@@ -51,14 +51,14 @@ func Message(b []byte, m *core.Message) (_ []byte, err error) {
 	return append(b, '}'), err
 }
 
-func reaction(b []byte, r *core.ReactionCount) []byte {
+func reaction(b []byte, r *engine.ReactionCount) []byte {
 	b = number(String(append(b, `{"emoji":`...), r.Emoji), `,"count":`, r.Count)
 	return append(strconv.AppendBool(append(b, `,"me":`...), r.Me), '}')
 }
 
 // Messages appends an array of messages.
-func Messages(b []byte, list []core.Message) (_ []byte, err error) {
-	b = List(b, list, func(b []byte, m *core.Message) []byte {
+func Messages(b []byte, list []engine.Message) (_ []byte, err error) {
+	b = List(b, list, func(b []byte, m *engine.Message) []byte {
 		b, failed := Message(b, m)
 		err = cmp.Or(err, failed)
 		return b
@@ -67,14 +67,14 @@ func Messages(b []byte, list []core.Message) (_ []byte, err error) {
 }
 
 // Page appends a page of messages.
-func Page(b []byte, p *core.Page) ([]byte, error) {
+func Page(b []byte, p *engine.Page) ([]byte, error) {
 	b, err := Messages(append(b, `{"items":`...), p.Items)
 	b = OptionalID(append(b, `,"prev":`...), p.Prev)
 	return append(OptionalID(append(b, `,"next":`...), p.Next), '}'), err
 }
 
 // User appends a user.
-func User(b []byte, u *core.User) []byte {
+func User(b []byte, u *engine.User) []byte {
 	b = ID(append(b, `{"id":`...), u.ID)
 	b = String(append(b, `,"username":`...), u.Username)
 	b = String(append(b, `,"display_name":`...), u.DisplayName)
@@ -85,7 +85,7 @@ func User(b []byte, u *core.User) []byte {
 }
 
 // Member appends a member of a room.
-func Member(b []byte, m *core.Member) []byte {
+func Member(b []byte, m *engine.Member) []byte {
 	b = User(b, &m.User)
 	b = String(append(b[:len(b)-1], `,"room_role":`...), m.RoomRole.String())
 	b = Text(b, `,"status":`, string(m.Status))

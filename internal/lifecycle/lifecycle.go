@@ -1,5 +1,5 @@
 // Package lifecycle describes a type of record: who owns it, what it refers to, and whether it is personal
-// or secret. core.RecordType is a [Type] with the Go type of its values. A feature lists its types in
+// or secret. engine.RecordType is a [Type] with the Go type of its values. A feature lists its types in
 // feature.Feature, and shared code reads that list:
 //
 //   - The store deletes a record with its owner, at once.
@@ -11,7 +11,7 @@
 //   - A person's download has their Personal records (package takeout).
 //
 // Records of undeclared types, from a newer release or an embedding program, end only with their owner.
-// So do those of core.RecordMaximum, which no event can remove: keep no text in them.
+// So do those of engine.RecordMaximum, which no event can remove: keep no text in them.
 //
 // A record cannot refer to a file: the store keeps only the contents of attachments and avatars. Refer to
 // the message, or store the image as the avatar of a derived ID, as custom emoji do.
@@ -86,7 +86,7 @@ type Type struct {
 }
 
 // ErasedName is the type of the records that make an erasure remove an earlier name of a room that still exists.
-// The key is the name's hash, from core.ErasedName.
+// The key is the name's hash, from engine.ErasedName.
 var ErasedName = Type{Name: "room.erased_name", Owner: Room, NoCopy: true}
 
 // Declaration is a Type with the Go type of its values.
@@ -98,7 +98,7 @@ type Declaration struct {
 // Catalog is a list of declarations.
 type Catalog []Declaration
 
-// List returns the declarations of some core.RecordTypes.
+// List returns the declarations of some engine.RecordTypes.
 func List(types ...interface{ Declaration() Declaration }) Catalog {
 	c := make(Catalog, len(types))
 	for i, t := range types {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/minio/highwayhash"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // purpose separates the key from all others that are derived from the same secret.
@@ -34,12 +34,12 @@ type Hasher struct {
 }
 
 // New returns the Hasher of an engine.
-func New(e *core.Engine) (*Hasher, error) {
+func New(e *engine.Engine) (*Hasher, error) {
 	own, err := hkdf.Key(sha256.New, e.Signer().Key.Seed(), nil, purpose, highwayhash.Size)
 	if err != nil {
 		return nil, fmt.Errorf("derive the key for validators: %w", err)
 	}
-	return &Hasher{own: own, cluster: core.Slot[key](e)}, nil
+	return &Hasher{own: own, cluster: engine.Slot[key](e)}, nil
 }
 
 // Secret is a cluster key.
@@ -49,16 +49,16 @@ type Secret interface {
 }
 
 // Share makes an engine's validators equal to those of the other nodes with the same secret.
-func Share(e *core.Engine, secret Secret) error {
+func Share(e *engine.Engine, secret Secret) error {
 	if secret.IsZero() {
-		core.Slot[key](e).Store(new(key))
+		engine.Slot[key](e).Store(new(key))
 		return nil
 	}
 	shared, err := secret.Derive(purpose)
 	if err != nil {
 		return fmt.Errorf("derive the key for validators: %w", err)
 	}
-	core.Slot[key](e).Store(new(key(shared)))
+	engine.Slot[key](e).Store(new(key(shared)))
 	return nil
 }
 

@@ -6,14 +6,14 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cluster"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/validator"
 )
 
 var page = bytes.Repeat([]byte("a page of text. "), 1000)
 
-func hasherOf(t testing.TB, e *core.Engine) *validator.Hasher {
+func hasherOf(t testing.TB, e *engine.Engine) *validator.Hasher {
 	t.Helper()
 	h, err := validator.New(e)
 	if err != nil {
@@ -25,7 +25,7 @@ func hasherOf(t testing.TB, e *core.Engine) *validator.Hasher {
 // member returns the Hasher of a new node in a cluster.
 func member(t *testing.T, key cluster.Key) *validator.Hasher {
 	t.Helper()
-	e := enginetest.Open(t, core.Config{}).Engine
+	e := enginetest.Open(t, engine.Config{}).Engine
 	h := hasherOf(t, e)
 	if err := validator.Share(e, key); err != nil {
 		t.Fatal(err)
@@ -43,8 +43,8 @@ func clusterKey(t *testing.T, fill byte) cluster.Key {
 }
 
 func TestASingleNodeKeepsItsOwnKey(t *testing.T) {
-	first := enginetest.Open(t, core.Config{}).Engine
-	second := enginetest.Open(t, core.Config{}).Engine
+	first := enginetest.Open(t, engine.Config{}).Engine
+	second := enginetest.Open(t, engine.Config{}).Engine
 	tag := hasherOf(t, first).Of(page)
 	if tag == hasherOf(t, second).Of(page) || tag == validator.Unkeyed(page) {
 		t.Error("the validator can be computed without the node's key")
@@ -76,7 +76,7 @@ func TestAClusterWithoutAKeyUsesSHA256(t *testing.T) {
 }
 
 func BenchmarkValidator(b *testing.B) {
-	keyed := hasherOf(b, enginetest.Open(b, core.Config{}).Engine)
+	keyed := hasherOf(b, enginetest.Open(b, engine.Config{}).Engine)
 	for name, hash := range map[string]func([]byte) string{"keyed": keyed.Of, "sha256": validator.Unkeyed} {
 		for size, body := range map[string][]byte{"256B": page[:256], "16KB": page} {
 			b.Run(name+"/"+size, func(b *testing.B) {

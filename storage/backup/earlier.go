@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -155,7 +155,7 @@ func (d *Directory) copy(f File, to string) error {
 }
 
 // sharedParts returns the parts of a file if the target has all of them.
-func sharedParts(have map[string]File, f core.StoredFile) (parts []File) {
+func sharedParts(have map[string]File, f engine.StoredFile) (parts []File) {
 	for left := f.Size; left > 0 || len(parts) == 0; left -= partSize {
 		part, ok := have[partName(f.Hash, len(parts)+1)]
 		if !ok || part.Size != min(left, partSize) {

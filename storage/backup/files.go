@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -27,10 +27,10 @@ const (
 	partSize = fileSize
 )
 
-func partName(h core.FileHash, n int) string { return fmt.Sprintf("%s/%x.%08d", filesDir, h[:], n) }
+func partName(h engine.FileHash, n int) string { return fmt.Sprintf("%s/%x.%08d", filesDir, h[:], n) }
 
 // splitPartName is the inverse of partName.
-func splitPartName(name string) (h core.FileHash, n int) {
+func splitPartName(name string) (h engine.FileHash, n int) {
 	sum, part, _ := strings.Cut(strings.TrimPrefix(name, filesDir+"/"), ".")
 	_, _ = hex.Decode(h[:], []byte(sum)) // properName has checked it
 	n, _ = strconv.Atoi(part)
@@ -39,8 +39,8 @@ func splitPartName(name string) (h core.FileHash, n int) {
 
 // fileLister is an optional interface of Store. Package storage describes the methods.
 type fileLister interface {
-	NamedFiles(fn func(core.StoredFile) error) error
-	HeldFiles(fn func(core.StoredFile) error) error
+	NamedFiles(fn func(engine.StoredFile) error) error
+	HeldFiles(fn func(engine.StoredFile) error) error
 }
 
 // files writes each content that the snapshot needs, once, except those that the target has. It
@@ -56,7 +56,7 @@ func (m *making) files(src Source) (lacks []storage.NeededFile, err error) {
 	if src.Fetch != nil {
 		c.sources = append(c.sources, &fileSource{open: src.Fetch})
 	}
-	saved := map[core.FileHash]bool{}
+	saved := map[engine.FileHash]bool{}
 	for _, f := range m.reads.Files() {
 		if _, tried := saved[f.Hash]; !tried {
 			if saved[f.Hash], err = c.save(f.StoredFile); err != nil {
@@ -79,10 +79,10 @@ func (m *making) files(src Source) (lacks []storage.NeededFile, err error) {
 
 // saveHeld copies the contents of rooms on hold that have not been tried. Those of deleted messages
 // may have been removed before the hold began, so none counts as missing.
-func (c *fileCopier) saveHeld(store fileLister, tried map[core.FileHash]bool) error {
-	var held []core.StoredFile
+func (c *fileCopier) saveHeld(store fileLister, tried map[engine.FileHash]bool) error {
+	var held []engine.StoredFile
 	// A malformed message must not prevent a backup: a check reports it.
-	_ = store.HeldFiles(func(f core.StoredFile) error { held = append(held, f); return c.ctx.Err() })
+	_ = store.HeldFiles(func(f engine.StoredFile) error { held = append(held, f); return c.ctx.Err() })
 	missing, causes := c.manifest.Missing, c.manifest.Causes
 	for _, f := range held {
 		if _, ok := tried[f.Hash]; ok {
@@ -111,7 +111,7 @@ type fileCopier struct {
 
 // fileSource is one place to look for a content.
 type fileSource struct {
-	open   func(context.Context, core.FileHash) (io.ReadSeekCloser, error)
+	open   func(context.Context, engine.FileHash) (io.ReadSeekCloser, error)
 	outage time.Duration // spent on errors since it last worked
 }
 
@@ -125,7 +125,7 @@ const (
 var errContent = errors.New("the node's copy is damaged")
 
 // save copies a content from the first source that has it, and reports whether one has.
-func (c *fileCopier) save(f core.StoredFile) (bool, error) {
+func (c *fileCopier) save(f engine.StoredFile) (bool, error) {
 	if parts := sharedParts(c.have, f); parts != nil {
 		c.manifest.Files = append(c.manifest.Files, parts...)
 		return true, nil
@@ -151,11 +151,11 @@ func (c *fileCopier) save(f core.StoredFile) (bool, error) {
 
 func (c *fileCopier) noteCause(err error) {
 	text := err.Error()
-	var e *core.Error
+	var e *engine.Error
 	switch {
 	case errors.Is(err, context.Canceled): // the cause of the outage has been noted
 		return
-	case errors.Is(err, core.ErrNotFound):
+	case errors.Is(err, engine.ErrNotFound):
 		text = "the node does not have the file"
 	case errors.As(err, &e) && e.Err != nil:
 		text = e.Err.Error()
@@ -167,7 +167,7 @@ func (c *fileCopier) noteCause(err error) {
 	}
 }
 
-func (c *fileCopier) try(from *fileSource, h core.FileHash) error {
+func (c *fileCopier) try(from *fileSource, h engine.FileHash) error {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	if from.outage >= maxOutage {
@@ -176,7 +176,7 @@ func (c *fileCopier) try(from *fileSource, h core.FileHash) error {
 	}
 	start := time.Now()
 	err := c.copy(ctx, from, h)
-	if from.outage += time.Since(start); err == nil || errors.Is(err, core.ErrNotFound) || errors.Is(err, errContent) {
+	if from.outage += time.Since(start); err == nil || errors.Is(err, engine.ErrNotFound) || errors.Is(err, errContent) {
 		from.outage = 0
 	}
 	return err
@@ -184,7 +184,7 @@ func (c *fileCopier) try(from *fileSource, h core.FileHash) error {
 
 // copy writes the parts of a content that have not been written yet. A stream cannot take a part
 // back, so copy verifies the whole content first, and reads one of several parts twice.
-func (c *fileCopier) copy(ctx context.Context, from *fileSource, h core.FileHash) error {
+func (c *fileCopier) copy(ctx context.Context, from *fileSource, h engine.FileHash) error {
 	var sums []uint32
 	var last []byte
 	whole := sha256.New()
@@ -193,7 +193,7 @@ func (c *fileCopier) copy(ctx context.Context, from *fileSource, h core.FileHash
 		sums, last = append(sums, crc32.ChecksumIEEE(part)), part
 		return nil
 	})
-	if err != nil || core.FileHash(whole.Sum(nil)) != h {
+	if err != nil || engine.FileHash(whole.Sum(nil)) != h {
 		return cmp.Or(err, errContent)
 	}
 	write := func(n int, part []byte) error {
@@ -215,7 +215,7 @@ func (c *fileCopier) copy(ctx context.Context, from *fileSource, h core.FileHash
 }
 
 // eachPart calls fn for each part of a content, from number 1 on. An empty content has one part.
-func (c *fileCopier) eachPart(ctx context.Context, from *fileSource, h core.FileHash, fn func(n int, part []byte) error) error {
+func (c *fileCopier) eachPart(ctx context.Context, from *fileSource, h engine.FileHash, fn func(n int, part []byte) error) error {
 	f, err := from.open(ctx, h)
 	if err != nil {
 		return err

@@ -53,7 +53,7 @@ func filledChat(t *testing.T) (src Source, want map[engine.FileHash][]byte, r fi
 		noError(t, err)
 		m, _, err := n.Post(t.Context(), who, engine.NewMessage{Room: room, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
 		noError(t, err)
-		r = filledRoom{n.Facade(), who, room, append(r.messages, m.ID)}
+		r = filledRoom{n.Engine, who, room, append(r.messages, m.ID)}
 		want[file.Hash] = content
 		if string(content) == "lost" {
 			delete(want, file.Hash)

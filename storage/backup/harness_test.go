@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -37,13 +38,13 @@ type node struct {
 func openNode(t testing.TB, fs vfs.FS, dir string) *node {
 	t.Helper()
 	n := enginetest.New(t, dir, storage.Options{FS: fs, Memory: 4 << 20}).Start(engine.Config{})
-	return &node{n.Facade(), n, t, n.Storage}
+	return &node{n.Engine, n, t, n.Storage}
 }
 
 // chat fills a node with enough for several pieces. It returns whose it is, her
 // token, and the room.
 func chat(n *node) (who *engine.Identity, token string, room engine.ID) {
-	_, token, who = n.SignUp(engine.Registering{Username: "ann", Password: "password-ann"})
+	_, token, who = n.SignUp(accounts.Registering{Username: "ann", Password: "password-ann"})
 	room = n.AddRoom("hall", who)
 	rng := rand.New(rand.NewPCG(1, 1))
 	for i := range 50 {

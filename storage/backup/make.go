@@ -10,16 +10,16 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
 // Store is the store to back up.
 type Store interface {
-	Origin() core.Origin
-	Position() core.Position
-	Snapshot() (core.Snapshot, error)
+	Origin() engine.Origin
+	Position() engine.Position
+	Snapshot() (engine.Snapshot, error)
 }
 
 // Source is the content of a new backup.
@@ -32,7 +32,7 @@ type Source struct {
 	Now     func() time.Time
 
 	// Fetch opens a content that Files lacks or has damaged, from another node. It may be nil.
-	Fetch func(context.Context, core.FileHash) (io.ReadSeekCloser, error)
+	Fetch func(context.Context, engine.FileHash) (io.ReadSeekCloser, error)
 	// KeepIncomplete finishes the backup also if Files cannot be reached.
 	KeepIncomplete bool
 }
@@ -90,7 +90,7 @@ func (m *making) run(src Source) (Summary, error) {
 	release := sync.OnceFunc(func() { _ = snap.Close() })
 	defer release()
 	m.manifest.Position = snap.Position()
-	m.manifest.Events = snap.Position().Behind(core.Position{})
+	m.manifest.Events = snap.Position().Behind(engine.Position{})
 	for _, name := range sortedNames(src.Config) {
 		if err := m.file(configDir+"/"+name, src.Config[name]); err != nil {
 			return Summary{}, err
@@ -113,7 +113,7 @@ func (m *making) run(src Source) (Summary, error) {
 }
 
 // chunks writes the snapshot, one file at a time.
-func (m *making) chunks(snap core.Snapshot) error {
+func (m *making) chunks(snap engine.Snapshot) error {
 	var buf []byte
 	for n := 1; ; n++ {
 		var end bool

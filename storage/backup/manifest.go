@@ -10,22 +10,22 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Manifest describes a backup and lists its files. On disk it is JSON, indented by two spaces. Its
 // last field is "sha256": the SHA-256, in hexadecimal, of all bytes before that field's line. So
 // `head -n -2 manifest.json | sha256sum` prints the same value.
 type Manifest struct {
-	Format   int           `json:"klatch_backup"`     // the version of the backup's format: 1
-	Klatch   string        `json:"klatch"`            // the version of klatch that made it
-	Node     string        `json:"node"`              // the origin of the store: 16 hexadecimal digits
-	Position core.Position `json:"position"`          // the events in the backup
-	Events   uint64        `json:"events"`            // the number of these events
-	At       time.Time     `json:"at"`                // the time when the backup began, in UTC
-	Files    []File        `json:"files"`             // in order of name
-	Missing  int           `json:"missing,omitempty"` // files of messages that the node did not have, or that were damaged
-	Causes   []string      `json:"causes,omitempty"`  // the first reasons why files are missing
+	Format   int             `json:"klatch_backup"`     // the version of the backup's format: 1
+	Klatch   string          `json:"klatch"`            // the version of klatch that made it
+	Node     string          `json:"node"`              // the origin of the store: 16 hexadecimal digits
+	Position engine.Position `json:"position"`          // the events in the backup
+	Events   uint64          `json:"events"`            // the number of these events
+	At       time.Time       `json:"at"`                // the time when the backup began, in UTC
+	Files    []File          `json:"files"`             // in order of name
+	Missing  int             `json:"missing,omitempty"` // files of messages that the node did not have, or that were damaged
+	Causes   []string        `json:"causes,omitempty"`  // the first reasons why files are missing
 	// Deleted has the SHA-256 of files that could not be read, and whose messages were deleted or
 	// expired during the backup. They do not count as missing.
 	Deleted []string `json:"deleted,omitempty"`

@@ -6,7 +6,7 @@ import (
 	"hash"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -18,11 +18,11 @@ func (s *Summary) Lacks() []storage.NeededFile { return s.lacks }
 // node does not wait for this backup, and may have removed them since the snapshot. The caller checks
 // that the store has changed: an older version may have left the view of a stopped one incomplete.
 func (m *making) withoutDeleted(store fileLister, lacks []storage.NeededFile) ([]storage.NeededFile, error) {
-	deleted := map[core.FileHash]bool{}
+	deleted := map[engine.FileHash]bool{}
 	for _, f := range lacks {
 		deleted[f.Hash] = true
 	}
-	err := store.NamedFiles(func(f core.StoredFile) error {
+	err := store.NamedFiles(func(f engine.StoredFile) error {
 		delete(deleted, f.Hash)
 		return m.ctx.Err()
 	})
@@ -41,11 +41,11 @@ func (m *making) withoutDeleted(store fileLister, lacks []storage.NeededFile) ([
 
 // wholeFiles finds the contents whose parts add up to the SHA-256 in their name.
 type wholeFiles struct {
-	whole map[core.FileHash]bool // has a key for each content of which a part was read
-	sum   hash.Hash              // of the parts of the current content
+	whole map[engine.FileHash]bool // has a key for each content of which a part was read
+	sum   hash.Hash                // of the parts of the current content
 }
 
-func newWholeFiles() wholeFiles { return wholeFiles{map[core.FileHash]bool{}, sha256.New()} }
+func newWholeFiles() wholeFiles { return wholeFiles{map[engine.FileHash]bool{}, sha256.New()} }
 
 func (w wholeFiles) add(part File, content []byte) {
 	h, n := splitPartName(part.Name)
@@ -57,13 +57,13 @@ func (w wholeFiles) add(part File, content []byte) {
 		}
 	}
 	w.sum.Write(content)
-	w.whole[h] = core.FileHash(w.sum.Sum(nil)) == h
+	w.whole[h] = engine.FileHash(w.sum.Sum(nil)) == h
 }
 
 // summary compares what the store in a backup needs with the contents that were read. It does not
 // trust the manifest's count, which earlier versions could get wrong.
 func (r *reading) summary(m Manifest, sum string) Summary {
-	s, missing := Summary{Manifest: m, SHA256: sum}, map[core.FileHash]bool{}
+	s, missing := Summary{Manifest: m, SHA256: sum}, map[engine.FileHash]bool{}
 	linked := map[string]File{}
 	for _, f := range m.Files {
 		if r.shared[f.Name] == f {

@@ -5,15 +5,15 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // pace pauses a backup between steps while users post. A pause is long enough that the backup takes
 // no more than its share of the machine's processors and of its disk's time. While nobody posts
 // there are no pauses.
 type pace struct {
-	position  func() core.Position
-	last      core.Position
+	position  func() engine.Position
+	last      engine.Position
 	busyUntil time.Time
 	factor    float64 // length of the pause, relative to the step before it
 }
@@ -28,7 +28,7 @@ const maxRest = 2 * time.Second
 // the store counts as busy for this long after each event, up to maxRest.
 const busyPerEvent = 2 * time.Millisecond
 
-func newPace(position func() core.Position) *pace {
+func newPace(position func() engine.Position) *pace {
 	processors := min(runtime.GOMAXPROCS(0), runtime.NumCPU()) // serve adds one to the first
 	return &pace{position: position, last: position(), factor: 1/(share*float64(processors)) - 1}
 }

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -19,12 +19,12 @@ const restoredDir = "restored"
 // the backup's configuration to restored/ in that directory. Nothing is installed before the whole
 // backup has been verified. After an error the directory is empty. After a crash storage.Open
 // refuses it.
-func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64)) (Summary, core.Origin, error) {
-	return RestoreOnly(ctx, a, dir, opts, progress, func(core.FileHash) bool { return true })
+func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64)) (Summary, engine.Origin, error) {
+	return RestoreOnly(ctx, a, dir, opts, progress, func(engine.FileHash) bool { return true })
 }
 
 // RestoreOnly is Restore for only those contents that want accepts.
-func RestoreOnly(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64), want func(core.FileHash) bool) (Summary, core.Origin, error) {
+func RestoreOnly(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64), want func(engine.FileHash) bool) (Summary, engine.Origin, error) {
 	to, err := storage.Restore(dir, opts)
 	if err != nil {
 		return Summary{}, 0, err

@@ -6,12 +6,12 @@ import (
 	"io"
 	"os"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const copySize = 256 << 10
 
-var errTooLong = &core.Error{Code: core.CodeTooLarge, Message: "the file is larger than its declared size"}
+var errTooLong = &engine.Error{Code: engine.CodeTooLarge, Message: "the file is larger than its declared size"}
 
 // receive appends to an upload. If more arrives than is allowed, none of it counts.
 func (s *Store) receive(u *upload, from io.Reader, most allowance) (err error) {
@@ -29,7 +29,7 @@ func (s *Store) receive(u *upload, from io.Reader, most allowance) (err error) {
 	case err != nil:
 		return err
 	case !errors.Is(ended, io.EOF):
-		return &core.Error{Code: core.CodeInvalidField, Message: "the file is truncated", Err: ended}
+		return &engine.Error{Code: engine.CodeInvalidField, Message: "the file is truncated", Err: ended}
 	case n == most.bytes:
 		if more, _ := io.ReadFull(from, make([]byte, 1)); more > 0 {
 			u.sum = nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gabriel-vasile/mimetype"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files/picture"
 )
 
@@ -23,12 +23,12 @@ const (
 	maxAnimation        = 256 << 10 // bytes of an animated emoji
 )
 
-var errAnimation = &core.Error{Code: core.CodeTooLarge, Message: "an animated emoji may have 256 KiB and 512 by 512 pixels: send a smaller one, or a still image"}
+var errAnimation = &engine.Error{Code: engine.CodeTooLarge, Message: "an animated emoji may have 256 KiB and 512 by 512 pixels: send a smaller one, or a still image"}
 
-var errDamagedAnimation = &core.Error{Code: core.CodeInvalidField, Message: "the animation is damaged, so its metadata cannot be removed: export it again"}
+var errDamagedAnimation = &engine.Error{Code: engine.CodeInvalidField, Message: "the animation is damaged, so its metadata cannot be removed: export it again"}
 
 // Avatar stores a small copy of a picture. If nothing names it, it is removed after a day.
-func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored core.StoredFile, err error) {
+func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored engine.StoredFile, err error) {
 	return s.convert(from, func(f io.ReaderAt, size int64) ([]byte, error) {
 		small, err := picture.Scale(ctx, f, size, avatarSide)
 		return small.Data, err
@@ -36,12 +36,12 @@ func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored core.StoredF
 }
 
 // Logo is Avatar for a square PNG of logoSide pixels, which is what an installed app needs.
-func (s *Store) Logo(ctx context.Context, from io.Reader) (core.StoredFile, error) {
+func (s *Store) Logo(ctx context.Context, from io.Reader) (engine.StoredFile, error) {
 	return s.convert(from, func(f io.ReaderAt, size int64) ([]byte, error) { return picture.Square(ctx, f, size, logoSide) })
 }
 
 // Emoji is Avatar for a custom emoji. An animation cannot be scaled, so only its metadata is removed.
-func (s *Store) Emoji(ctx context.Context, from io.Reader) (core.StoredFile, error) {
+func (s *Store) Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, error) {
 	return s.convert(from, func(f io.ReaderAt, size int64) ([]byte, error) {
 		info, err := picture.Inspect(f, size)
 		if err != nil || !info.Animated {
@@ -65,14 +65,14 @@ func (s *Store) Emoji(ctx context.Context, from io.Reader) (core.StoredFile, err
 }
 
 // convert stores what change makes of an image.
-func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) ([]byte, error)) (stored core.StoredFile, err error) {
-	path := s.part(core.MakeID(s.clock.Next(), s.options.Origin))
+func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) ([]byte, error)) (stored engine.StoredFile, err error) {
+	path := s.part(engine.MakeID(s.clock.Next(), s.options.Origin))
 	defer os.Remove(path) //nolint:errcheck // a later start removes what is left
 	_, size, err := replace(path, io.LimitReader(from, s.options.MaxUpload+1))
 	if err != nil {
 		return stored, diskError(err)
 	}
-	if err := s.admit(core.ID{}, size); err != nil {
+	if err := s.admit(engine.ID{}, size); err != nil {
 		return stored, err
 	}
 	f, err := os.Open(path)
@@ -87,9 +87,9 @@ func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) (
 	if err != nil {
 		return stored, notScaled(io.NewSectionReader(f, 0, size), err)
 	}
-	stored = core.StoredFile{Hash: sha256.Sum256(data), Size: int64(len(data))}
-	if err := s.reserve(core.ID{}, nil, stored.Size); err != nil {
-		return core.StoredFile{}, err
+	stored = engine.StoredFile{Hash: sha256.Sum256(data), Size: int64(len(data))}
+	if err := s.reserve(engine.ID{}, nil, stored.Size); err != nil {
+		return engine.StoredFile{}, err
 	}
 	return stored, s.ReceiveAhead(stored.Hash, stored.Size, bytes.NewReader(data))
 }
@@ -99,13 +99,13 @@ var avatarFormats = map[string]string{"image/jpeg": "JPEG", "image/png": "PNG", 
 
 // notScaled tells the sender why an image could not be scaled, and what to do.
 func notScaled(content io.Reader, cause error) error {
-	refused := &core.Error{Code: core.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP", Err: cause}
+	refused := &engine.Error{Code: engine.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP", Err: cause}
 	found, err := mimetype.DetectReader(content)
 	switch format := avatarFormats[found.String()]; {
 	case err != nil:
 		return diskError(err)
 	case errors.Is(cause, context.Canceled) || errors.Is(cause, context.DeadlineExceeded):
-		refused.Code, refused.Message = core.CodeUnavailable, "the server is busy with other images: try again"
+		refused.Code, refused.Message = engine.CodeUnavailable, "the server is busy with other images: try again"
 	case errors.Is(cause, picture.ErrTooLarge):
 		refused.Message = "the image has too many pixels for the server to scale it down: send a smaller one"
 	case format != "":

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // CheckReport is the result of a check.
@@ -26,13 +26,13 @@ func (r *CheckReport) OK() bool { return r.Missing+r.Damaged == 0 }
 
 // Finding is a missing or damaged file in a message.
 type Finding struct {
-	State   State     `json:"state"`
-	Name    string    `json:"name"` // as the message calls it
-	Room    string    `json:"room,omitempty"`
-	Message core.ID   `json:"message,omitzero"`
-	At      core.Time `json:"at,omitzero"` // when the message was posted
-	SHA256  string    `json:"sha256"`
-	Where   string    `json:"where"` // where the content is, or should be
+	State   State       `json:"state"`
+	Name    string      `json:"name"` // as the message calls it
+	Room    string      `json:"room,omitempty"`
+	Message engine.ID   `json:"message,omitzero"`
+	At      engine.Time `json:"at,omitzero"` // when the message was posted
+	SHA256  string      `json:"sha256"`
+	Where   string      `json:"where"` // where the content is, or should be
 }
 
 // State is what is wrong with a file.
@@ -47,20 +47,20 @@ const (
 // Messages says where files belong.
 type Messages interface {
 	// FileUses calls fn for each content that a message needs. Of an avatar both IDs are its owner's.
-	FileUses(fn func(room, message core.ID, f core.StoredFile) error) error
-	Message(room, id, reader core.ID) (core.Message, error)
-	Room(core.ID) (core.Room, error)
-	User(core.ID) (core.User, error)
+	FileUses(fn func(room, message engine.ID, f engine.StoredFile) error) error
+	Message(room, id, reader engine.ID) (engine.Message, error)
+	Room(engine.ID) (engine.Room, error)
+	User(engine.ID) (engine.User, error)
 }
 
 // Check reads all content, also while nodes use it, and looks for content that messages name. It
 // lists at most limit findings, and counts all.
 func Check(ctx context.Context, b Backend, m Messages, limit int) (r CheckReport, err error) {
-	states, sums := map[core.FileHash]State{}, sha256.New()
+	states, sums := map[engine.FileHash]State{}, sha256.New()
 	buf := make([]byte, copySize)
-	err = b.Walk(ctx, func(h core.FileHash, _ Info) error {
+	err = b.Walk(ctx, func(h engine.FileHash, _ Info) error {
 		f, err := b.Open(ctx, h)
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			return nil // removed meanwhile
 		}
 		if err != nil {
@@ -85,12 +85,12 @@ func Check(ctx context.Context, b Backend, m Messages, limit int) (r CheckReport
 		return r, err
 	}
 	r.Findings = []Finding{}
-	used := map[core.FileHash]bool{}
-	err = m.FileUses(func(room, message core.ID, f core.StoredFile) error {
+	used := map[engine.FileHash]bool{}
+	err = m.FileUses(func(room, message engine.ID, f engine.StoredFile) error {
 		state, read := states[f.Hash]
 		if !read {
 			_, err := b.Stat(ctx, f.Hash) // it may have come meanwhile
-			if err != nil && !errors.Is(err, core.ErrNotFound) {
+			if err != nil && !errors.Is(err, engine.ErrNotFound) {
 				return fmt.Errorf("check the files: %w", err)
 			}
 			if err != nil {
@@ -114,7 +114,7 @@ func Check(ctx context.Context, b Backend, m Messages, limit int) (r CheckReport
 }
 
 // findingOf names a file as the people in the room know it.
-func findingOf(m Messages, room, message core.ID, h core.FileHash, state State, where string) Finding {
+func findingOf(m Messages, room, message engine.ID, h engine.FileHash, state State, where string) Finding {
 	f := Finding{State: state, SHA256: hex.EncodeToString(h[:]), Where: where}
 	if room == message {
 		f.Name = "picture of " + ownerOf(m, room)
@@ -124,7 +124,7 @@ func findingOf(m Messages, room, message core.ID, h core.FileHash, state State, 
 	if r, err := m.Room(room); err == nil && r.Name != "" {
 		f.Room = r.Name
 	}
-	shown, err := m.Message(room, message, core.ID{})
+	shown, err := m.Message(room, message, engine.ID{})
 	if err != nil {
 		return f // the check of the store reports that
 	}
@@ -140,7 +140,7 @@ func findingOf(m Messages, room, message core.ID, h core.FileHash, state State, 
 	return f
 }
 
-func ownerOf(m Messages, id core.ID) string {
+func ownerOf(m Messages, id engine.ID) string {
 	if r, err := m.Room(id); err == nil {
 		return "#" + r.Name
 	}

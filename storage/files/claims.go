@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A claim keeps Erase from removing content whose event has not been seen yet. It is an empty file or
@@ -27,8 +27,8 @@ const claimsDir = "claims/"
 const lateCopy = time.Minute
 
 type claim struct {
-	hash         core.FileHash
-	upload, user core.ID
+	hash         engine.FileHash
+	upload, user engine.ID
 }
 
 func (c claim) name() string {
@@ -46,8 +46,8 @@ func parseClaim(name string) (c claim, ok bool) {
 	}
 	upload, user, _ := strings.Cut(ids, "-")
 	var err1, err2 error
-	c.upload, err1 = core.ParseID(upload)
-	c.user, err2 = core.ParseID(user)
+	c.upload, err1 = engine.ParseID(upload)
+	c.user, err2 = engine.ParseID(user)
 	return c, err1 == nil && err2 == nil
 }
 
@@ -59,7 +59,7 @@ func (c claim) key() claim {
 	return claim{upload: c.upload}
 }
 
-func claimsOf(user core.ID, file core.Attachment) (all []claim) {
+func claimsOf(user engine.ID, file engine.Attachment) (all []claim) {
 	for _, f := range file.Contents() {
 		all = append(all, claim{f.Hash, file.ID, user})
 	}
@@ -76,7 +76,7 @@ type claimBook struct {
 	due    map[claim]bool      // released, and not removed yet
 	seen   map[claim]time.Time // by key: when an event last named it
 	pruned time.Time
-	doomed map[core.FileHash]bool // what a running Erase may still remove
+	doomed map[engine.FileHash]bool // what a running Erase may still remove
 }
 
 // remember makes this node remove claims when they are released.
@@ -90,7 +90,7 @@ func (b *claimBook) remember(claims ...claim) {
 	}
 }
 
-func (b *claimBook) owns(upload core.ID) bool {
+func (b *claimBook) owns(upload engine.ID) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.own[claim{upload: upload}] != nil
@@ -164,19 +164,19 @@ func (b *claimBook) wasNamed(key claim, now time.Time) bool {
 }
 
 // spare keeps a running Erase from removing a content.
-func (b *claimBook) spare(h core.FileHash) {
+func (b *claimBook) spare(h engine.FileHash) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.doomed, h)
 }
 
-func (b *claimBook) isDoomed(h core.FileHash) bool {
+func (b *claimBook) isDoomed(h engine.FileHash) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.doomed[h]
 }
 
-func (b *claimBook) doom(all map[core.FileHash]bool) {
+func (b *claimBook) doom(all map[engine.FileHash]bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.doomed = all
@@ -210,22 +210,22 @@ func (s *Store) claimCopy(claims ...claim) error {
 
 // posting claims an upload that is about to be posted, unless this node has. One that has been posted
 // before may have been erased with that message.
-func (s *Store) posting(user core.ID, file core.Attachment) (core.Attachment, error) {
+func (s *Store) posting(user engine.ID, file engine.Attachment) (engine.Attachment, error) {
 	if s.book.owns(file.ID) {
 		return file, nil
 	}
 	if err := s.claim(claimsOf(user, file)...); err != nil {
-		return core.Attachment{}, diskError(err)
+		return engine.Attachment{}, diskError(err)
 	}
-	if _, err := s.backend.Stat(context.Background(), file.Hash); errors.Is(err, core.ErrNotFound) {
-		return core.Attachment{}, err
+	if _, err := s.backend.Stat(context.Background(), file.Hash); errors.Is(err, engine.ErrNotFound) {
+		return engine.Attachment{}, err
 	}
 	return file, nil
 }
 
 // PostedUploads releases the claims of uploads that a message names. It does not block, and is for
 // engine.Config.PostedUploads.
-func (s *Store) PostedUploads(files []core.Attachment) {
+func (s *Store) PostedUploads(files []engine.Attachment) {
 	for _, f := range files {
 		s.book.named(claim{upload: f.ID}, s.options.Now())
 	}
@@ -239,7 +239,7 @@ func (s *Store) PostedUploads(files []core.Attachment) {
 }
 
 // ReceiveAhead is Receive for a content whose event follows later.
-func (s *Store) ReceiveAhead(h core.FileHash, size int64, from io.Reader) error {
+func (s *Store) ReceiveAhead(h engine.FileHash, size int64, from io.Reader) error {
 	if err := s.claim(claim{hash: h}); err != nil {
 		return diskError(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A failed read of a content is only a suspicion. A goroutine confirms it, and repeats that until the
@@ -39,11 +39,11 @@ type damageWatch struct {
 	wake   chan struct{}
 
 	mu       sync.Mutex
-	suspects map[core.FileHash]suspect
+	suspects map[engine.FileHash]suspect
 }
 
 // Suspect makes the store verify a content that a caller has found missing or damaged.
-func (s *Store) Suspect(h core.FileHash) {
+func (s *Store) Suspect(h engine.FileHash) {
 	s.verdicts.distrust(h)
 	s.damage.add(h, "")
 }
@@ -66,13 +66,13 @@ func (s *Store) Damage() string {
 	return fmt.Sprintf("%d damaged and %d missing, such as %s", counts[Damaged], counts[Missing], strings.Join(places[:min(len(places), 2)], " and "))
 }
 
-func (w *damageWatch) list() map[core.FileHash]suspect {
+func (w *damageWatch) list() map[engine.FileHash]suspect {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return maps.Clone(w.suspects)
 }
 
-func (w *damageWatch) add(h core.FileHash, state State) {
+func (w *damageWatch) add(h engine.FileHash, state State) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if _, known := w.suspects[h]; known || len(w.suspects) >= maxSuspects {
@@ -86,7 +86,7 @@ func (w *damageWatch) add(h core.FileHash, state State) {
 }
 
 // update records the result of a review, unless the content has been replaced meanwhile.
-func (w *damageWatch) update(h core.FileHash, f suspect, now time.Time) {
+func (w *damageWatch) update(h engine.FileHash, f suspect, now time.Time) {
 	w.mu.Lock()
 	_, known := w.suspects[h]
 	if known {
@@ -98,7 +98,7 @@ func (w *damageWatch) update(h core.FileHash, f suspect, now time.Time) {
 	}
 }
 
-func (w *damageWatch) clear(h core.FileHash) {
+func (w *damageWatch) clear(h engine.FileHash) {
 	w.mu.Lock()
 	_, known := w.suspects[h]
 	delete(w.suspects, h)
@@ -110,7 +110,7 @@ func (w *damageWatch) clear(h core.FileHash) {
 
 // load reads the markers of an earlier run.
 func (w *damageWatch) load() error {
-	return w.marked.each(func(h core.FileHash) error {
+	return w.marked.each(func(h engine.FileHash) error {
 		w.add(h, Damaged)
 		return nil
 	})
@@ -137,7 +137,7 @@ func (s *Store) watchDamage() {
 }
 
 func (s *Store) reviewDamage() {
-	wrong := map[core.FileHash]suspect{}
+	wrong := map[engine.FileHash]suspect{}
 	for h, f := range s.damage.list() {
 		if s.ctx.Err() != nil {
 			return
@@ -163,12 +163,12 @@ func (s *Store) reviewDamage() {
 }
 
 // namedAmong returns those contents that messages name, if the store can tell.
-func (s *Store) namedAmong(among map[core.FileHash]suspect) (named map[core.FileHash]bool, known bool) {
+func (s *Store) namedAmong(among map[engine.FileHash]suspect) (named map[engine.FileHash]bool, known bool) {
 	if s.options.Named == nil {
 		return nil, false
 	}
-	named = map[core.FileHash]bool{}
-	err := s.options.Named(func(f core.StoredFile) error {
+	named = map[engine.FileHash]bool{}
+	err := s.options.Named(func(f engine.StoredFile) error {
 		if _, ok := among[f.Hash]; ok {
 			named[f.Hash] = true
 		}
@@ -178,19 +178,19 @@ func (s *Store) namedAmong(among map[core.FileHash]suspect) (named map[core.File
 }
 
 // review returns the new state of a suspect. It is intact if the disk or the bucket has a good copy.
-func (s *Store) review(h core.FileHash, f suspect) (_ suspect, intact bool) {
+func (s *Store) review(h engine.FileHash, f suspect) (_ suspect, intact bool) {
 	err := s.verifyOnDisk(h)
 	if err != nil && s.options.Shared != nil {
 		var remote error
 		f.object, remote = s.verifyInBucket(h, f.object)
-		if !errors.Is(remote, core.ErrNotFound) {
+		if !errors.Is(remote, engine.ErrNotFound) {
 			err = remote
 		}
 	}
 	switch {
 	case err == nil:
 		return f, true
-	case errors.Is(err, core.ErrNotFound):
+	case errors.Is(err, engine.ErrNotFound):
 		f.state = Missing
 	case errors.Is(err, errDamaged):
 		f.state = Damaged
@@ -209,7 +209,7 @@ func isReadFailure(err error) bool {
 	return onDisk && !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE) && !errors.Is(err, syscall.ENOMEM)
 }
 
-func (s *Store) verifyOnDisk(h core.FileHash) error {
+func (s *Store) verifyOnDisk(h engine.FileHash) error {
 	file, err := s.disk.Stat(s.ctx, h)
 	if err != nil {
 		return err
@@ -222,7 +222,7 @@ func (s *Store) verifyOnDisk(h core.FileHash) error {
 }
 
 // verifyInBucket returns the description of the object if that is damaged.
-func (s *Store) verifyInBucket(h core.FileHash, damaged Info) (Info, error) {
+func (s *Store) verifyInBucket(h engine.FileHash, damaged Info) (Info, error) {
 	object, err := s.options.Shared.Stat(s.ctx, h)
 	if err != nil {
 		return damaged, err

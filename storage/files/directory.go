@@ -14,7 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -24,7 +24,7 @@ const Dir = "files"
 const contentDir = "content"
 
 // Path returns where a content is below the directory of a store.
-func Path(h core.FileHash) string {
+func Path(h engine.FileHash) string {
 	name := hex.EncodeToString(h[:])
 	return filepath.Join(contentDir, name[:2], name[2:])
 }
@@ -40,10 +40,10 @@ type directory struct {
 func Directory(dir string) Backend { return &directory{dir: dir, now: time.Now} }
 
 // Where implements Backend.
-func (d *directory) Where(h core.FileHash) string { return filepath.Join(d.dir, Path(h)) }
+func (d *directory) Where(h engine.FileHash) string { return filepath.Join(d.dir, Path(h)) }
 
 // Open implements Backend.
-func (d *directory) Open(_ context.Context, h core.FileHash) (io.ReadSeekCloser, error) {
+func (d *directory) Open(_ context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	f, err := os.Open(d.Where(h))
 	if err != nil {
 		return nil, notFound(err) // not f: it would be an interface that is not nil
@@ -52,7 +52,7 @@ func (d *directory) Open(_ context.Context, h core.FileHash) (io.ReadSeekCloser,
 }
 
 // Stat implements Backend.
-func (d *directory) Stat(_ context.Context, h core.FileHash) (Info, error) {
+func (d *directory) Stat(_ context.Context, h engine.FileHash) (Info, error) {
 	info, err := os.Stat(d.Where(h))
 	if err != nil {
 		return Info{}, notFound(err)
@@ -62,13 +62,13 @@ func (d *directory) Stat(_ context.Context, h core.FileHash) (Info, error) {
 
 func notFound(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	}
 	return err
 }
 
 // Place implements Backend. The file must be on the same file system.
-func (d *directory) Place(_ context.Context, h core.FileHash, path string) error {
+func (d *directory) Place(_ context.Context, h engine.FileHash, path string) error {
 	to := d.Where(h)
 	parent := filepath.Dir(to)
 	if err := durable.MakeDir(vfs.Default, parent); err != nil {
@@ -95,7 +95,7 @@ func (d *directory) Place(_ context.Context, h core.FileHash, path string) error
 }
 
 // Remove implements Backend.
-func (d *directory) Remove(_ context.Context, h core.FileHash, before time.Time) (bool, error) {
+func (d *directory) Remove(_ context.Context, h engine.FileHash, before time.Time) (bool, error) {
 	d.placing.Lock()
 	defer d.placing.Unlock()
 	info, err := os.Stat(d.Where(h))
@@ -106,7 +106,7 @@ func (d *directory) Remove(_ context.Context, h core.FileHash, before time.Time)
 }
 
 // Walk implements Backend.
-func (d *directory) Walk(ctx context.Context, fn func(core.FileHash, Info) error) error {
+func (d *directory) Walk(ctx context.Context, fn func(engine.FileHash, Info) error) error {
 	return filepath.WalkDir(filepath.Join(d.dir, contentDir), func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil // there are no files yet, or they were removed meanwhile
@@ -133,7 +133,7 @@ func (d *directory) Walk(ctx context.Context, fn func(core.FileHash, Info) error
 }
 
 // ParseHash parses a SHA-256 in hexadecimal.
-func ParseHash(text string) (core.FileHash, error) {
+func ParseHash(text string) (engine.FileHash, error) {
 	h, ok := parseHash(text)
 	if !ok {
 		return h, fmt.Errorf("%q is not a valid SHA-256", text)
@@ -141,7 +141,7 @@ func ParseHash(text string) (core.FileHash, error) {
 	return h, nil
 }
 
-func parseHash(name string) (h core.FileHash, ok bool) {
+func parseHash(name string) (h engine.FileHash, ok bool) {
 	if len(name) != hex.EncodedLen(len(h)) {
 		return h, false
 	}

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // bucketTick is more than the resolution of a bucket's times.
@@ -46,7 +46,7 @@ func (s *Store) erase(ctx context.Context) error {
 	if err != nil || len(found) == 0 && len(s.unusedUploads(keep)) == 0 {
 		return err
 	}
-	doomed := map[core.FileHash]bool{}
+	doomed := map[engine.FileHash]bool{}
 	for _, f := range found {
 		doomed[f.hash] = true
 	}
@@ -75,7 +75,7 @@ func (s *Store) erase(ctx context.Context) error {
 
 // kept returns the content that must stay, and the claimed uploads. A claim is released after its
 // event, so it reads the claims first, then waits for the events, and then reads the messages.
-func (s *Store) kept(ctx context.Context, settled func(context.Context) error) (keep hashSet, uploads map[core.ID]bool, err error) {
+func (s *Store) kept(ctx context.Context, settled func(context.Context) error) (keep hashSet, uploads map[engine.ID]bool, err error) {
 	if err := s.removeDue(ctx); err != nil {
 		return nil, nil, notNow(err)
 	}
@@ -83,7 +83,7 @@ func (s *Store) kept(ctx context.Context, settled func(context.Context) error) (
 	if err != nil {
 		return nil, nil, err
 	}
-	keep, uploads = hashSet{}, map[core.ID]bool{}
+	keep, uploads = hashSet{}, map[engine.ID]bool{}
 	for _, c := range claims {
 		keep.add(c.hash)
 		uploads[c.upload] = true
@@ -106,23 +106,23 @@ func (s *Store) kept(ctx context.Context, settled func(context.Context) error) (
 			return nil, nil, notNow(err)
 		}
 	}
-	return keep, uploads, s.eachNeeded(func(f core.StoredFile) error { keep.add(f.Hash); return ctx.Err() })
+	return keep, uploads, s.eachNeeded(func(f engine.StoredFile) error { keep.add(f.Hash); return ctx.Err() })
 }
 
 // recentlyPosted returns a function that finds the posted uploads among those that have not expired.
 // Only uploads from versions without claims need it, so it reads the log on its first call.
-func (s *Store) recentlyPosted(ctx context.Context) func() (map[core.ID]bool, error) {
-	return sync.OnceValues(func() (map[core.ID]bool, error) {
+func (s *Store) recentlyPosted(ctx context.Context) func() (map[engine.ID]bool, error) {
+	return sync.OnceValues(func() (map[engine.ID]bool, error) {
 		if s.options.PostedSince == nil {
 			return nil, nil
 		}
 		const skew = time.Hour // between the nodes of the upload and of the post
-		return s.options.PostedSince(ctx, core.Time(s.options.Now().Add(-uploadLife-skew).UnixMilli()))
+		return s.options.PostedSince(ctx, engine.Time(s.options.Now().Add(-uploadLife-skew).UnixMilli()))
 	})
 }
 
 func notNow(cause error) error {
-	return &core.Error{Code: core.CodeUnavailable, Message: "files cannot be erased now: " + cause.Error(), RetryAfter: 10 * time.Second}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: "files cannot be erased now: " + cause.Error(), RetryAfter: 10 * time.Second}
 }
 
 func (s *Store) allUploads() []*upload {
@@ -141,14 +141,14 @@ func (s *Store) unusedUploads(keep hashSet) []*upload {
 
 // unusedContent is one version of a content that nothing needs.
 type unusedContent struct {
-	hash core.FileHash
+	hash engine.FileHash
 	Info
 	in Backend
 }
 
 // findUnused lists the content on this node's disk, and the owned content of a bucket, that need not stay.
 func (s *Store) findUnused(ctx context.Context, keep hashSet) (found []unusedContent, err error) {
-	err = s.disk.Walk(ctx, func(h core.FileHash, info Info) error {
+	err = s.disk.Walk(ctx, func(h engine.FileHash, info Info) error {
 		if !keep.has(h) {
 			found = append(found, unusedContent{h, info, s.disk})
 		}
@@ -161,12 +161,12 @@ func (s *Store) findUnused(ctx context.Context, keep hashSet) (found []unusedCon
 	if err != nil {
 		return nil, err
 	}
-	err = owned.each(func(h core.FileHash) error {
+	err = owned.each(func(h engine.FileHash) error {
 		if keep.has(h) {
 			return nil
 		}
 		info, err := s.options.Shared.Stat(ctx, h)
-		if err == nil || errors.Is(err, core.ErrNotFound) { // another node was faster, and left this one's markers
+		if err == nil || errors.Is(err, engine.ErrNotFound) { // another node was faster, and left this one's markers
 			found, err = append(found, unusedContent{h, info, s.options.Shared}), nil
 		}
 		return err
@@ -208,7 +208,7 @@ func (s *Store) removeFound(ctx context.Context, found []unusedContent, keep has
 
 // eraseRecords removes the shared records of posted uploads whose content goes. It adds to keep the
 // content of unposted uploads from versions that wrote no claims.
-func (s *Store) eraseRecords(ctx context.Context, keep hashSet, claimed map[core.ID]bool) error {
+func (s *Store) eraseRecords(ctx context.Context, keep hashSet, claimed map[engine.ID]bool) error {
 	if s.options.State == nil {
 		return nil
 	}
@@ -226,18 +226,18 @@ func (s *Store) eraseRecords(ctx context.Context, keep hashSet, claimed map[core
 	}
 	posted := s.recentlyPosted(ctx)
 	for name := range names {
-		id, _ := core.ParseID(name)
+		id, _ := engine.ParseID(name)
 		if claimed[id] {
 			continue
 		}
 		var r record
 		b, err := s.options.State.Get(ctx, recordsDir+name)
 		switch {
-		case errors.Is(err, core.ErrNotFound):
+		case errors.Is(err, engine.ErrNotFound):
 			continue
 		case err != nil:
-		case json.Unmarshal(b, &r) == nil && !r.Claimed && r.Expires > core.Time(s.options.Now().UnixMilli()):
-			var ids map[core.ID]bool
+		case json.Unmarshal(b, &r) == nil && !r.Claimed && r.Expires > engine.Time(s.options.Now().UnixMilli()):
+			var ids map[engine.ID]bool
 			if ids, err = posted(); !ids[id] {
 				keep.addAll(r.File.attachment())
 			}
@@ -257,7 +257,7 @@ func (s *Store) eraseAccounts(ctx context.Context) (failed error) {
 	if s.options.Deleted == nil {
 		return nil
 	}
-	deleted := func(user core.ID) bool {
+	deleted := func(user engine.ID) bool {
 		deleted, err := s.options.Deleted(user)
 		failed = errors.Join(failed, err)
 		return deleted
@@ -287,7 +287,7 @@ func (s *Store) eraseAccounts(ctx context.Context) (failed error) {
 	entries, err := s.ledger.List(ctx, ledgerDir)
 	for name := range entries {
 		text, _, _ := strings.Cut(name, "/")
-		if user, malformed := core.ParseID(text); err == nil && malformed == nil && deleted(user) {
+		if user, malformed := engine.ParseID(text); err == nil && malformed == nil && deleted(user) {
 			err = s.ledger.Remove(ctx, ledgerDir+name)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files/picture"
 )
 
@@ -29,7 +29,7 @@ const (
 // file. It sets the type, the measures, the size and the hash, and returns the path of the content
 // to store. What was received stays as it is: if this node fails before the end, the upload continues
 // from there.
-func (s *Store) inspect(u *upload, file *core.Attachment) (path string, err error) {
+func (s *Store) inspect(u *upload, file *engine.Attachment) (path string, err error) {
 	path = s.part(u.id)
 	f, err := os.Open(path)
 	if err != nil {
@@ -63,7 +63,7 @@ func (s *Store) inspect(u *upload, file *core.Attachment) (path string, err erro
 }
 
 // needsPreview reports whether most browsers can show an image only through its preview.
-func needsPreview(file *core.Attachment) bool { return file.Type == "image/tiff" }
+func needsPreview(file *engine.Attachment) bool { return file.Type == "image/tiff" }
 
 // typeOf returns a file's type: as its content says, or as the client says where that is silent.
 // A picture is one only by its content.
@@ -80,7 +80,7 @@ func typeOf(found, said string) string {
 }
 
 // replace writes new content in place of a file.
-func replace(path string, from io.Reader) (h core.FileHash, size int64, err error) {
+func replace(path string, from io.Reader) (h engine.FileHash, size int64, err error) {
 	f, err := os.OpenFile(path+newSuffix, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return h, 0, err
@@ -95,7 +95,7 @@ func replace(path string, from io.Reader) (h core.FileHash, size int64, err erro
 }
 
 // preview stores a smaller picture.
-func (s *Store) preview(u *upload, path string, file *core.Attachment) (err error) {
+func (s *Store) preview(u *upload, path string, file *engine.Attachment) (err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The ledger lists what each user has stored within a day, as empty files or objects:
@@ -31,7 +31,7 @@ type ledger interface {
 }
 
 // charge adds a content to the volume of a user.
-func (s *Store) charge(user core.ID, h core.FileHash, size int64) error {
+func (s *Store) charge(user engine.ID, h engine.FileHash, size int64) error {
 	if !s.hasQuota() {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (s *Store) charge(user core.ID, h core.FileHash, size int64) error {
 }
 
 // readVolume updates the account of a user from the ledger, unless it is younger than maxAge.
-func (s *Store) readVolume(user core.ID, maxAge time.Duration) error {
+func (s *Store) readVolume(user engine.ID, maxAge time.Duration) error {
 	if !s.hasQuota() || user.IsZero() {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (s *Store) expireLedger() error {
 
 // AvatarBy is Avatar for a known user. The avatar is not part of their quota, but of their daily volume
 // and their unposted uploads.
-func (s *Store) AvatarBy(ctx context.Context, user core.ID, from io.Reader) (stored core.StoredFile, err error) {
+func (s *Store) AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (stored engine.StoredFile, err error) {
 	if err = s.readVolume(user, 0); err == nil {
 		err = s.countRefusal(s.fits(user, nil, 1))
 	}
@@ -109,7 +109,7 @@ func (s *Store) AvatarBy(ctx context.Context, user core.ID, from io.Reader) (sto
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.countUnpostedLocked(user, core.MakeID(s.clock.Next(), s.options.Origin), stored.Size)
+	s.countUnpostedLocked(user, engine.MakeID(s.clock.Next(), s.options.Origin), stored.Size)
 	return stored, nil
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Uploads stop while less than a tenth of the disk is free, or 1 GiB if that is less. Messages
@@ -21,7 +21,7 @@ func (s *Store) hasRoom(size int64) error {
 		return nil //nolint:nilerr // the file system cannot tell
 	}
 	if keep := max(leastReserve, min(reserve, disk.TotalBytes/10)); disk.AvailBytes < keep+uint64(size) {
-		return &core.Error{Code: core.CodeUnavailable, Message: "the server's disk is too full for files; messages without files still work", RetryAfter: time.Minute}
+		return &engine.Error{Code: engine.CodeUnavailable, Message: "the server's disk is too full for files; messages without files still work", RetryAfter: time.Minute}
 	}
 	return nil
 }

@@ -9,15 +9,15 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // markerSet is a set of hashes, each with the time at which it was added.
 type markerSet interface {
-	added(core.FileHash) (at time.Time, ok bool)
-	add(h core.FileHash, now time.Time) error
-	remove(core.FileHash) error
-	each(fn func(core.FileHash) error) error
+	added(engine.FileHash) (at time.Time, ok bool)
+	add(h engine.FileHash, now time.Time) error
+	remove(engine.FileHash) error
+	each(fn func(engine.FileHash) error) error
 	// load returns the set in a form for one sweep, which asks for every hash.
 	load() (markerSet, error)
 }
@@ -27,12 +27,12 @@ type markers string
 
 func (m markers) load() (markerSet, error) { return m, nil }
 
-func (m markers) path(h core.FileHash) string {
+func (m markers) path(h engine.FileHash) string {
 	return filepath.Join(string(m), hex.EncodeToString(h[:]))
 }
 
 // added returns when a hash was added to the set.
-func (m markers) added(h core.FileHash) (at time.Time, ok bool) {
+func (m markers) added(h engine.FileHash) (at time.Time, ok bool) {
 	info, err := os.Stat(m.path(h))
 	if err != nil {
 		return at, false
@@ -41,7 +41,7 @@ func (m markers) added(h core.FileHash) (at time.Time, ok bool) {
 }
 
 // add adds a hash. One that is in the set already keeps its time.
-func (m markers) add(h core.FileHash, now time.Time) error {
+func (m markers) add(h engine.FileHash, now time.Time) error {
 	if _, ok := m.added(h); ok {
 		return nil
 	}
@@ -54,10 +54,10 @@ func (m markers) add(h core.FileHash, now time.Time) error {
 	return ignoreMissing(os.Chtimes(m.path(h), now, now))
 }
 
-func (m markers) remove(h core.FileHash) error { return ignoreMissing(os.Remove(m.path(h))) }
+func (m markers) remove(h engine.FileHash) error { return ignoreMissing(os.Remove(m.path(h))) }
 
 // each calls fn for every hash, in no order. fn may change the set.
-func (m markers) each(fn func(core.FileHash) error) (err error) {
+func (m markers) each(fn func(engine.FileHash) error) (err error) {
 	dir, err := os.Open(string(m))
 	if err != nil {
 		return ignoreMissing(err)

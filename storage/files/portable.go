@@ -14,7 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -24,7 +24,7 @@ import (
 var extension = regexp.MustCompile(`^\.[A-Za-z0-9]{1,10}$`)
 
 // PortableName returns the name of a content in the directory of an export.
-func PortableName(h core.FileHash, name string) string {
+func PortableName(h engine.FileHash, name string) string {
 	end := filepath.Ext(name)
 	if !extension.MatchString(end) {
 		end = ""
@@ -33,18 +33,18 @@ func PortableName(h core.FileHash, name string) string {
 }
 
 // parsePortableName is the inverse of PortableName.
-func parsePortableName(name string) (core.FileHash, bool) {
+func parsePortableName(name string) (engine.FileHash, bool) {
 	return parseHash(strings.TrimSuffix(name, filepath.Ext(name)))
 }
 
 // Portable lists the contents in the directory of an export, with the names of their files. The
 // directory may be missing.
-func Portable(dir string) (map[core.FileHash]string, error) {
+func Portable(dir string) (map[engine.FileHash]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the files of the export: %w", err)
 	}
-	list := map[core.FileHash]string{}
+	list := map[engine.FileHash]string{}
 	for _, e := range entries {
 		if h, ok := parsePortableName(e.Name()); ok && e.Type().IsRegular() {
 			list[h] = e.Name()
@@ -58,7 +58,7 @@ var ErrOther = errOther
 
 // Write writes a content to a new file, and creates its directory if it is missing. The file has its
 // name only when it is complete, correct and on stable storage.
-func Write(disk vfs.FS, path string, h core.FileHash, from io.Reader) error {
+func Write(disk vfs.FS, path string, h engine.FileHash, from io.Reader) error {
 	dir, part := filepath.Dir(path), path+newSuffix
 	if err := durable.MakeDir(disk, dir); err != nil {
 		return err
@@ -74,7 +74,7 @@ func Write(disk vfs.FS, path string, h core.FileHash, from io.Reader) error {
 	if err == nil {
 		_, err = io.CopyBuffer(io.MultiWriter(f, sum), struct{ io.Reader }{from}, make([]byte, copySize))
 	}
-	if err == nil && core.FileHash(sum.Sum(nil)) != h {
+	if err == nil && engine.FileHash(sum.Sum(nil)) != h {
 		err = ErrOther
 	}
 	if err == nil {

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The package comment explains these.
@@ -48,7 +48,7 @@ func (a *allowance) limit(bytes int64, refusal error) {
 }
 
 func tooLarge(format string, args ...any) error {
-	return &core.Error{Code: core.CodeTooLarge, Message: fmt.Sprintf(format, args...)}
+	return &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf(format, args...)}
 }
 
 func (s *Store) errMaxUpload() error {
@@ -66,13 +66,13 @@ func (s *Store) errQuota() error {
 func (s *Store) hasQuota() bool { return s.options.UserQuota > 0 || s.options.Quota > 0 }
 
 // admit refuses a file before it is sent. The zero user stands for an image that belongs to nobody's quota.
-func (s *Store) admit(user core.ID, size int64) error {
+func (s *Store) admit(user engine.ID, size int64) error {
 	_, err := s.allow(user, size, size)
 	return err
 }
 
 // allow is admit for a file whose size is between two bounds. It returns how large the file may become.
-func (s *Store) allow(user core.ID, least, most int64) (allowance, error) {
+func (s *Store) allow(user engine.ID, least, most int64) (allowance, error) {
 	o := &s.options
 	a := allowance{o.MaxUpload, s.errMaxUpload()}
 	if most < 0 || most > o.MaxUpload {
@@ -110,7 +110,7 @@ func (s *Store) mayExceedQuota(more int64) bool {
 
 // AdmitPost returns an error if a message with these files would exceed a quota. It is for
 // engine.Config.AdmitFiles.
-func (s *Store) AdmitPost(user core.ID, files []core.Attachment) error {
+func (s *Store) AdmitPost(user engine.ID, files []engine.Attachment) error {
 	var size int64
 	for _, f := range files {
 		size += f.Size // without previews: their size was unknown when the uploads were admitted
@@ -163,7 +163,7 @@ func (s *Store) posted() (hashSet, int64, error) {
 		return sum.named, sum.bytes, nil
 	}
 	named, bytes, uses := hashSet{}, int64(0), 0
-	err := s.options.Named(func(f core.StoredFile) error {
+	err := s.options.Named(func(f engine.StoredFile) error {
 		if uses++; !named.has(f.Hash) {
 			named.add(f.Hash)
 			bytes += f.Size
@@ -178,7 +178,7 @@ func (s *Store) posted() (hashSet, int64, error) {
 
 // Posted ends the holds and claims on content that a new message names. It does not block, and is for
 // engine.Config.Attached.
-func (s *Store) Posted(files []core.StoredFile) {
+func (s *Store) Posted(files []engine.StoredFile) {
 	for _, f := range files {
 		s.book.named(claim{hash: f.Hash}, s.options.Now())
 	}
@@ -190,7 +190,7 @@ func (s *Store) Posted(files []core.StoredFile) {
 }
 
 // held returns the size of the uploads that wait to be posted: a user's, and everybody's.
-func (s *Store) held(user core.ID) (own, all int64) {
+func (s *Store) held(user engine.ID) (own, all int64) {
 	now := s.options.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -209,7 +209,7 @@ func (s *Store) held(user core.ID) (own, all int64) {
 	return own, all
 }
 
-func storedSize(file core.Attachment) int64 { return file.Size + file.PreviewSize }
+func storedSize(file engine.Attachment) int64 { return file.Size + file.PreviewSize }
 
 // hold turns the bytes of an upload that has just become complete into a hold on the quotas.
 func (s *Store) hold(u *upload) {
@@ -223,7 +223,7 @@ func (s *Store) hold(u *upload) {
 	}
 }
 
-func (s *Store) accountLocked(user core.ID) *account {
+func (s *Store) accountLocked(user engine.ID) *account {
 	if s.accounts[user] == nil {
 		s.accounts[user] = &account{}
 	}
@@ -239,7 +239,7 @@ func (s *Store) setPartialLocked(u *upload, bytes int64) {
 
 // countRefusal counts an error of a limit, and returns it.
 func (s *Store) countRefusal(err error) error {
-	if err != nil && !errors.Is(err, core.ErrNotFound) {
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		s.refused.Add(1)
 	}
 	return err
@@ -247,10 +247,10 @@ func (s *Store) countRefusal(err error) error {
 
 // forgetAccounts frees the memory of ended holds, and of users without uploads.
 func (s *Store) forgetAccounts() {
-	s.held(core.ID{})
+	s.held(engine.ID{})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	kept := map[core.ID]*account{}
+	kept := map[engine.ID]*account{}
 	for _, u := range s.uploads {
 		kept[u.user] = s.accountLocked(u.user)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -17,7 +17,7 @@ import (
 
 // Keep verifies a content, and keeps it for at least a day even if no message names it. The error
 // matches engine.ErrNotFound if it is missing or damaged.
-func (s *Store) Keep(ctx context.Context, h core.FileHash) error {
+func (s *Store) Keep(ctx context.Context, h engine.FileHash) error {
 	s.removing.RLock()
 	err := s.unused.remove(h)
 	s.book.spare(h)
@@ -35,7 +35,7 @@ func (s *Store) Keep(ctx context.Context, h core.FileHash) error {
 	return f.Close()
 }
 
-func (s *Store) hasUploadOf(h core.FileHash) bool {
+func (s *Store) hasUploadOf(h engine.FileHash) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, u := range s.uploads {
@@ -48,7 +48,7 @@ func (s *Store) hasUploadOf(h core.FileHash) bool {
 
 // Adopt records a complete upload of another node, so that its user can post it here while that node
 // is away.
-func (s *Store) Adopt(user core.ID, from core.Upload) error {
+func (s *Store) Adopt(user engine.ID, from engine.Upload) error {
 	u := &upload{id: from.ID, user: user, expires: from.Expires, length: from.Length, metadata: from.Metadata}
 	u.file.Store(&from.Attachment)
 	u.received.Store(from.Length)
@@ -73,10 +73,10 @@ func (s *Store) Adopt(user core.ID, from core.Upload) error {
 }
 
 // Completed returns the complete uploads of each user.
-func (s *Store) Completed() map[core.ID][]core.Upload {
+func (s *Store) Completed() map[engine.ID][]engine.Upload {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all := map[core.ID][]core.Upload{}
+	all := map[engine.ID][]engine.Upload{}
 	for _, u := range s.uploads {
 		if u.complete() {
 			all[u.user] = append(all[u.user], u.state())
@@ -86,9 +86,9 @@ func (s *Store) Completed() map[core.ID][]core.Upload {
 }
 
 // OnDisk lists the content on this node's own disk.
-func (s *Store) OnDisk(ctx context.Context) (all []core.StoredFile, err error) {
-	err = s.disk.Walk(ctx, func(h core.FileHash, info Info) error {
-		all = append(all, core.StoredFile{Hash: h, Size: info.Size})
+func (s *Store) OnDisk(ctx context.Context) (all []engine.StoredFile, err error) {
+	err = s.disk.Walk(ctx, func(h engine.FileHash, info Info) error {
+		all = append(all, engine.StoredFile{Hash: h, Size: info.Size})
 		return nil
 	})
 	return all, err
@@ -109,7 +109,7 @@ func (s *Store) BeginFilling() (bool, error) {
 		return true, nil
 	}
 	empty := true
-	err := s.disk.Walk(s.ctx, func(core.FileHash, Info) error {
+	err := s.disk.Walk(s.ctx, func(engine.FileHash, Info) error {
 		empty = false
 		return fs.SkipAll
 	})

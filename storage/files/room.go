@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // maxQuota keeps multiples of a quota from overflowing.
@@ -20,7 +20,7 @@ type demand struct {
 }
 
 // without returns the demand after the removal of a paused upload.
-func (d demand) without(u *upload, user core.ID) demand {
+func (d demand) without(u *upload, user engine.ID) demand {
 	d.stored -= u.partial
 	if u.user == user {
 		d.own, d.paused, d.unposted = d.own-u.partial, d.paused-u.partial, d.unposted-u.partial
@@ -56,7 +56,7 @@ func (s *Store) overStored(d demand) int64 {
 }
 
 // fits returns the error that reserve would return, but changes nothing.
-func (s *Store) fits(user core.ID, u *upload, more int64) error {
+func (s *Store) fits(user engine.ID, u *upload, more int64) error {
 	if err := s.hasRoom(more); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (s *Store) fits(user core.ID, u *upload, more int64) error {
 
 // reserve returns an error if more bytes would exceed the limits of what is stored. Otherwise it removes
 // the paused uploads that are in the way, and adds the bytes to the upload, if there is one.
-func (s *Store) reserve(user core.ID, u *upload, more int64) error {
+func (s *Store) reserve(user engine.ID, u *upload, more int64) error {
 	if err := s.hasRoom(more); err != nil {
 		return err
 	}
@@ -94,9 +94,9 @@ func (s *Store) reserve(user core.ID, u *upload, more int64) error {
 
 // planLocked returns the paused uploads whose removal makes room for more bytes, locked for writing. If
 // there are not enough of them, it returns none, and the refusal. The caller is writing u, if there is one.
-func (s *Store) planLocked(user core.ID, u *upload, more int64) (inTheWay []*upload, err error) {
+func (s *Store) planLocked(user engine.ID, u *upload, more int64) (inTheWay []*upload, err error) {
 	if u != nil && s.uploads[u.id] != u {
-		return nil, core.ErrNotFound
+		return nil, engine.ErrNotFound
 	}
 	d := demand{own: more, stored: s.bytes.Load() + s.partial + more, unposted: s.unpostedLocked(user, u, more)}
 	if !user.IsZero() {
@@ -169,6 +169,6 @@ func (s *Store) lockPausedLocked() (paused []*upload) {
 
 // removableLocked reports whether a paused upload gives way to a user: after holdTime, or at once if it
 // belongs to another user who takes more than the server's quota.
-func (s *Store) removableLocked(u *upload, user core.ID) bool {
+func (s *Store) removableLocked(u *upload, user engine.ID) bool {
 	return s.options.Now().Sub(u.active) >= holdTime || u.user != user && s.options.Quota > 0 && s.accountLocked(u.user).total() > s.options.Quota
 }

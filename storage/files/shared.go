@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
@@ -32,7 +32,7 @@ type shared struct {
 func Shared(all Backend, dir string) Backend { return &shared{all, Directory(dir)} }
 
 // Open implements Backend.
-func (s *shared) Open(ctx context.Context, h core.FileHash) (io.ReadSeekCloser, error) {
+func (s *shared) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	if f, err := s.own.Open(ctx, h); err == nil {
 		return f, nil
 	}
@@ -40,7 +40,7 @@ func (s *shared) Open(ctx context.Context, h core.FileHash) (io.ReadSeekCloser, 
 }
 
 // Stat implements Backend.
-func (s *shared) Stat(ctx context.Context, h core.FileHash) (Info, error) {
+func (s *shared) Stat(ctx context.Context, h engine.FileHash) (Info, error) {
 	if info, err := s.own.Stat(ctx, h); err == nil {
 		return info, nil
 	}
@@ -102,13 +102,13 @@ var errDamaged = errors.New("damaged")
 
 // move moves all that can be moved. The error is that of a file that could not. It matches errDamaged only
 // if all of them are damaged.
-func (s *shared) move(ctx context.Context, record func(core.FileHash) error) (moved, left int, failed error) {
-	err := s.own.Walk(ctx, func(h core.FileHash, own Info) error {
+func (s *shared) move(ctx context.Context, record func(engine.FileHash) error) (moved, left int, failed error) {
+	err := s.own.Walk(ctx, func(h engine.FileHash, own Info) error {
 		have, err := s.Backend.Stat(ctx, h)
 		switch {
 		case err == nil && have.Size == own.Size && !have.Placed.Before(own.Placed): // another node has moved it
 			_, err = s.own.Remove(ctx, h, own.Placed.Add(1))
-		case err == nil || errors.Is(err, core.ErrNotFound):
+		case err == nil || errors.Is(err, engine.ErrNotFound):
 			if err = errors.Join(undamaged(ctx, s.own, h), record(h)); err == nil {
 				err = s.Backend.Place(ctx, h, s.own.Where(h))
 			}
@@ -130,7 +130,7 @@ func (s *shared) move(ctx context.Context, record func(core.FileHash) error) (mo
 }
 
 // undamaged returns an error if a content is not the one that its hash names.
-func undamaged(ctx context.Context, b Backend, h core.FileHash) error {
+func undamaged(ctx context.Context, b Backend, h engine.FileHash) error {
 	f, err := b.Open(ctx, h)
 	if err != nil {
 		return err

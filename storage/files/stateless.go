@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A stateless node may live for minutes, so what must last longer is in Options.State:
@@ -33,14 +33,14 @@ type objectMarkers struct {
 	ctx     context.Context
 	objects Objects
 	dir     string
-	listed  map[core.FileHash]time.Time
+	listed  map[engine.FileHash]time.Time
 }
 
-func (m *objectMarkers) name(h core.FileHash) string { return m.dir + hex.EncodeToString(h[:]) }
+func (m *objectMarkers) name(h engine.FileHash) string { return m.dir + hex.EncodeToString(h[:]) }
 
 func (m *objectMarkers) load() (markerSet, error) {
 	names, err := m.objects.List(m.ctx, m.dir)
-	loaded := &objectMarkers{m.ctx, m.objects, m.dir, make(map[core.FileHash]time.Time, len(names))}
+	loaded := &objectMarkers{m.ctx, m.objects, m.dir, make(map[engine.FileHash]time.Time, len(names))}
 	for name, at := range names {
 		if h, ok := parseHash(name); ok {
 			loaded.listed[h] = at
@@ -49,21 +49,21 @@ func (m *objectMarkers) load() (markerSet, error) {
 	return loaded, err
 }
 
-func (m *objectMarkers) added(h core.FileHash) (at time.Time, ok bool) {
+func (m *objectMarkers) added(h engine.FileHash) (at time.Time, ok bool) {
 	at, ok = m.listed[h]
 	return at, ok
 }
 
-func (m *objectMarkers) add(h core.FileHash, _ time.Time) error {
+func (m *objectMarkers) add(h engine.FileHash, _ time.Time) error {
 	if _, ok := m.listed[h]; ok {
 		return nil
 	}
 	return m.objects.Put(m.ctx, m.name(h), nil)
 }
 
-func (m *objectMarkers) remove(h core.FileHash) error { return m.objects.Remove(m.ctx, m.name(h)) }
+func (m *objectMarkers) remove(h engine.FileHash) error { return m.objects.Remove(m.ctx, m.name(h)) }
 
-func (m *objectMarkers) each(fn func(core.FileHash) error) error {
+func (m *objectMarkers) each(fn func(engine.FileHash) error) error {
 	for h := range m.listed {
 		if err := fn(h); err != nil {
 			return err
@@ -89,9 +89,9 @@ func (s *Store) inherit(ctx context.Context, from markerSet) error {
 	}
 	named := hashSet{}
 	load := sync.OnceValue(func() error {
-		return s.options.Named(func(f core.StoredFile) error { named.add(f.Hash); return ctx.Err() })
+		return s.options.Named(func(f engine.StoredFile) error { named.add(f.Hash); return ctx.Err() })
 	})
-	return from.each(func(h core.FileHash) error {
+	return from.each(func(h engine.FileHash) error {
 		if err := cmp.Or(load(), ctx.Err()); err != nil || named.has(h) {
 			return err
 		}
@@ -119,22 +119,22 @@ func (s *Store) shareRecord(u *upload) error {
 }
 
 // findShared returns a complete upload of any node.
-func (s *Store) findShared(user, id core.ID) (core.Upload, error) {
+func (s *Store) findShared(user, id engine.ID) (engine.Upload, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, recordTimeout)
 	defer cancel()
 	b, err := s.options.State.Get(ctx, recordsDir+id.String())
-	if err != nil && !errors.Is(err, core.ErrNotFound) {
-		return core.Upload{}, unreachable(err)
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		return engine.Upload{}, unreachable(err)
 	}
 	var r record
-	if err != nil || json.Unmarshal(b, &r) != nil || r.User != user || r.Expires <= core.Time(s.options.Now().UnixMilli()) {
-		return core.Upload{}, core.ErrNotFound
+	if err != nil || json.Unmarshal(b, &r) != nil || r.User != user || r.Expires <= engine.Time(s.options.Now().UnixMilli()) {
+		return engine.Upload{}, engine.ErrNotFound
 	}
-	return core.Upload{Attachment: r.File.attachment(), Length: r.Length, Received: r.Length, Expires: r.Expires, Metadata: r.Metadata}, nil
+	return engine.Upload{Attachment: r.File.attachment(), Length: r.Length, Received: r.Length, Expires: r.Expires, Metadata: r.Metadata}, nil
 }
 
 // discardShared ends a complete upload of any node.
-func (s *Store) discardShared(user, id core.ID) error {
+func (s *Store) discardShared(user, id engine.ID) error {
 	u, err := s.findShared(user, id)
 	if err != nil {
 		return err

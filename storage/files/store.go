@@ -15,7 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -24,7 +24,7 @@ type Options struct {
 	MaxUpload int64 // bytes of one file; 32 MiB
 	UserQuota int64 // bytes of the files in one user's messages
 	Quota     int64 // bytes of the files in all messages
-	Origin    core.Origin
+	Origin    engine.Origin
 
 	// UnpostedQuota limits the bytes that one user has uploaded to this node within a day, and not posted.
 	UnpostedQuota int64
@@ -49,16 +49,16 @@ type Options struct {
 	Ready func() bool
 
 	// Used returns the size of the files in a user's messages.
-	Used func(user core.ID) (int64, error)
+	Used func(user engine.ID) (int64, error)
 	// Named calls fn for all content that messages name.
-	Named func(fn func(core.StoredFile) error) error
+	Named func(fn func(engine.StoredFile) error) error
 	// Held calls fn for content that must stay although no message may name it. It may be missing.
-	Held func(fn func(core.StoredFile) error) error
+	Held func(fn func(engine.StoredFile) error) error
 	// PostedSince returns the uploads that messages, deleted ones too, have named since a time. Without
 	// it, Erase keeps the uploads of versions that wrote no claims until they expire.
-	PostedSince func(context.Context, core.Time) (map[core.ID]bool, error)
+	PostedSince func(context.Context, engine.Time) (map[engine.ID]bool, error)
 	// Deleted reports whether an account has been deleted.
-	Deleted func(user core.ID) (bool, error)
+	Deleted func(user engine.ID) (bool, error)
 
 	Now    func() time.Time // time.Now
 	Disk   vfs.FS           // reports the free space; vfs.Default
@@ -72,7 +72,7 @@ type Store struct {
 	backend Backend
 	disk    Backend // the part of backend that is on this node
 	parts   string  // directory of uploads that are not complete
-	clock   *core.Clock
+	clock   *engine.Clock
 
 	count, bytes     atomic.Int64 // of the content
 	refused, damaged atomic.Uint64
@@ -91,9 +91,9 @@ type Store struct {
 	postedSum postedSum
 
 	mu       sync.Mutex
-	uploads  map[core.ID]*upload
-	holds    map[core.FileHash][]*upload // complete uploads that wait to be posted
-	accounts map[core.ID]*account
+	uploads  map[engine.ID]*upload
+	holds    map[engine.FileHash][]*upload // complete uploads that wait to be posted
+	accounts map[engine.ID]*account
 	partial  int64 // bytes of all incomplete uploads
 
 	ctx     context.Context // ends with Close
@@ -118,10 +118,10 @@ func Open(dir string, o Options) (*Store, error) {
 		measured: make(chan struct{}),
 		options:  o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
 		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
-		clock: core.NewClock(o.Now), uploads: map[core.ID]*upload{},
-		ledger: diskLedger{dir, o.Now, new(sync.RWMutex)}, holds: map[core.FileHash][]*upload{}, accounts: map[core.ID]*account{},
+		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
+		ledger: diskLedger{dir, o.Now, new(sync.RWMutex)}, holds: map[engine.FileHash][]*upload{}, accounts: map[engine.ID]*account{},
 	}
-	s.damage = damageWatch{marked: markers(filepath.Join(dir, "damaged")), wake: make(chan struct{}, 1), suspects: map[core.FileHash]suspect{}}
+	s.damage = damageWatch{marked: markers(filepath.Join(dir, "damaged")), wake: make(chan struct{}, 1), suspects: map[engine.FileHash]suspect{}}
 	s.book = claimBook{wake: make(chan struct{}, 1), own: map[claim][]claim{}, due: map[claim]bool{}, seen: map[claim]time.Time{}}
 	if s.claims = s.ledger; o.Claims != nil {
 		s.claims = o.Claims
@@ -170,32 +170,32 @@ func (s *Store) MaxUpload() int64 { return s.options.MaxUpload }
 
 // Open opens a content for reading. If this node does not have it, or its file is damaged, the error
 // matches engine.ErrNotFound.
-func (s *Store) Open(ctx context.Context, h core.FileHash) (io.ReadSeekCloser, error) {
+func (s *Store) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	f, err := s.backend.Open(ctx, h)
 	if file, ok := f.(*os.File); ok && !s.verify(h, file) {
 		_ = file.Close() // it was only read
-		if f, err = nil, core.ErrNotFound; s.options.Shared != nil {
+		if f, err = nil, engine.ErrNotFound; s.options.Shared != nil {
 			f, err = s.options.Shared.Open(ctx, h)
 		}
 	}
-	if err != nil && !errors.Is(err, core.ErrNotFound) {
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		err = unreachable(err)
 	}
 	return f, err
 }
 
 func unreachable(cause error) error {
-	return &core.Error{Code: core.CodeUnavailable, Message: "the server's files cannot be reached now", RetryAfter: 10 * time.Second, Err: cause}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: "the server's files cannot be reached now", RetryAfter: 10 * time.Second, Err: cause}
 }
 
 // Has reports whether this node has a content that is not known to be damaged.
-func (s *Store) Has(h core.FileHash) bool {
+func (s *Store) Has(h engine.FileHash) bool {
 	file, err := s.backend.Stat(context.Background(), h)
 	return err == nil && !s.verdicts.damaged(h, file)
 }
 
 // place stores a complete file under its name.
-func (s *Store) place(path string, h core.FileHash, size int64) error {
+func (s *Store) place(path string, h engine.FileHash, size int64) error {
 	ctx := context.Background()
 	before, missing := s.backend.Stat(ctx, h)
 	if err := errors.Join(s.unused.remove(h), s.own(h)); err != nil {

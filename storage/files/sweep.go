@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -55,7 +55,7 @@ func (s *Store) run() {
 // measure counts the content. What is placed meanwhile may count twice, until the next time.
 func (s *Store) measure() error {
 	var count, bytes int64
-	err := s.backend.Walk(s.retrying(), func(_ core.FileHash, info Info) error {
+	err := s.backend.Walk(s.retrying(), func(_ engine.FileHash, info Info) error {
 		count++
 		bytes += info.Size
 		return nil
@@ -91,7 +91,7 @@ func (s *Store) Sweep() error {
 	}
 	named := hashSet{}
 	var unmarked error // a disk that is too full for markers needs the removals all the more
-	err = s.eachNeeded(func(f core.StoredFile) error {
+	err = s.eachNeeded(func(f engine.StoredFile) error {
 		named.add(f.Hash)
 		if s.options.Shared != nil {
 			unmarked = cmp.Or(unmarked, owned.add(f.Hash, s.options.Now()))
@@ -107,7 +107,7 @@ func (s *Store) Sweep() error {
 
 // eachNeeded calls fn for the content that messages name, and then for that of rooms on hold. In this
 // order it misses no message that is deleted meanwhile.
-func (s *Store) eachNeeded(fn func(core.StoredFile) error) error {
+func (s *Store) eachNeeded(fn func(engine.StoredFile) error) error {
 	if err := s.options.Named(fn); err != nil || s.options.Held == nil {
 		return err
 	}
@@ -117,17 +117,17 @@ func (s *Store) eachNeeded(fn func(core.StoredFile) error) error {
 // hashSet holds a prefix of each hash: a file that stays by chance does no harm.
 type hashSet map[[8]byte]bool
 
-func (s hashSet) add(h core.FileHash)      { s[[8]byte(h[:])] = true }
-func (s hashSet) has(h core.FileHash) bool { return s[[8]byte(h[:])] }
+func (s hashSet) add(h engine.FileHash)      { s[[8]byte(h[:])] = true }
+func (s hashSet) has(h engine.FileHash) bool { return s[[8]byte(h[:])] }
 
-func (s hashSet) addAll(file core.Attachment) {
+func (s hashSet) addAll(file engine.Attachment) {
 	for _, f := range file.Contents() {
 		s.add(f.Hash)
 	}
 }
 
 func (s *Store) expireUploads() {
-	now := core.Time(s.options.Now().UnixMilli())
+	now := engine.Time(s.options.Now().UnixMilli())
 	s.mu.Lock()
 	var expired []*upload
 	for _, u := range s.uploads {
@@ -143,7 +143,7 @@ func (s *Store) expireUploads() {
 
 // own records that a content in the bucket belongs to this installation. Everything on the node's own
 // disk does.
-func (s *Store) own(h core.FileHash) error {
+func (s *Store) own(h engine.FileHash) error {
 	if s.options.Shared == nil {
 		return nil
 	}
@@ -152,7 +152,7 @@ func (s *Store) own(h core.FileHash) error {
 
 // markUnused starts the grace period of owned content that no message names.
 func (s *Store) markUnused(named hashSet, owned, unused markerSet) error {
-	mark := func(h core.FileHash) error {
+	mark := func(h engine.FileHash) error {
 		if named.has(h) {
 			return s.ctx.Err()
 		}
@@ -161,13 +161,13 @@ func (s *Store) markUnused(named hashSet, owned, unused markerSet) error {
 	if s.options.Shared != nil {
 		return owned.each(mark)
 	}
-	return s.disk.Walk(s.ctx, func(h core.FileHash, _ Info) error { return mark(h) })
+	return s.disk.Walk(s.ctx, func(h engine.FileHash, _ Info) error { return mark(h) })
 }
 
 // removeUnused removes content whose grace period is over, unless the node is unsettled.
 func (s *Store) removeUnused(named hashSet, unused markerSet, unsettled error) error {
 	removed, kept := 0, 0
-	err := unused.each(func(h core.FileHash) error {
+	err := unused.each(func(h engine.FileHash) error {
 		if named.has(h) {
 			return s.unused.remove(h)
 		}
@@ -198,7 +198,7 @@ func (s *Store) removeUnused(named hashSet, unused markerSet, unsettled error) e
 
 // remove removes a content that was placed before a time, and its markers. Content that was placed
 // later belongs to the node that placed it.
-func (s *Store) remove(h core.FileHash, before time.Time) (gone bool, err error) {
+func (s *Store) remove(h engine.FileHash, before time.Time) (gone bool, err error) {
 	info, err := s.backend.Stat(s.ctx, h)
 	if err == nil {
 		if s.spared(info) {
@@ -206,7 +206,7 @@ func (s *Store) remove(h core.FileHash, before time.Time) (gone bool, err error)
 		}
 		gone, err = s.backend.Remove(s.ctx, h, before)
 	}
-	if err != nil && !errors.Is(err, core.ErrNotFound) {
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		return false, err
 	}
 	if gone {

@@ -1,6 +1,6 @@
 package files
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // minUpload is the least that an upload counts towards Options.UnpostedQuota, because an empty one
 // takes memory and a record too.
@@ -9,23 +9,23 @@ const minUpload = 64 << 10
 // unposted is a user's uploads of the last day that no message has named. It includes complete ones that
 // were discarded, and avatars, because their content stays too. Store.mu guards it.
 type unposted struct {
-	sizes map[core.ID]int64 // by upload; without the bytes of incomplete ones, which are in account.partial
-	bytes int64             // their sum
+	sizes map[engine.ID]int64 // by upload; without the bytes of incomplete ones, which are in account.partial
+	bytes int64               // their sum
 }
 
-func (p *unposted) remove(upload core.ID) {
+func (p *unposted) remove(upload engine.ID) {
 	p.bytes -= p.sizes[upload]
 	delete(p.sizes, upload)
 }
 
 // countUnpostedLocked sets how much an upload counts.
-func (s *Store) countUnpostedLocked(user, upload core.ID, size int64) {
+func (s *Store) countUnpostedLocked(user, upload engine.ID, size int64) {
 	if s.options.UnpostedQuota == 0 || user.IsZero() {
 		return
 	}
 	p := &s.accountLocked(user).unposted
 	if p.remove(upload); p.sizes == nil {
-		p.sizes = map[core.ID]int64{}
+		p.sizes = map[engine.ID]int64{}
 	}
 	p.sizes[upload] = max(size, minUpload)
 	p.bytes += p.sizes[upload]
@@ -42,7 +42,7 @@ func (s *Store) expireUnpostedLocked(p *unposted) {
 }
 
 // unpostedLocked returns a user's unposted bytes with more of them, for u or, if that is nil, for a new upload.
-func (s *Store) unpostedLocked(user core.ID, u *upload, more int64) int64 {
+func (s *Store) unpostedLocked(user engine.ID, u *upload, more int64) int64 {
 	if s.options.UnpostedQuota == 0 || user.IsZero() {
 		return 0
 	}

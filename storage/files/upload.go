@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // uploadLife is how long an upload can be completed and posted.
@@ -26,17 +26,17 @@ const (
 
 // record is an upload on disk.
 type record struct {
-	User     core.ID    `json:"user"`
-	Expires  core.Time  `json:"expires"`
-	Length   int64      `json:"length"`
-	File     fileRecord `json:"file"`
-	Metadata string     `json:"metadata,omitempty"`
-	Claimed  bool       `json:"claimed,omitempty"` // it has a claim until it is posted
+	User     engine.ID   `json:"user"`
+	Expires  engine.Time `json:"expires"`
+	Length   int64       `json:"length"`
+	File     fileRecord  `json:"file"`
+	Metadata string      `json:"metadata,omitempty"`
+	Claimed  bool        `json:"claimed,omitempty"` // it has a claim until it is posted
 }
 
 // fileRecord is engine.Attachment with the fields that clients do not see.
 type fileRecord struct {
-	core.Attachment
+	engine.Attachment
 	Hash        []byte `json:"hash,omitempty"`
 	PreviewHash []byte `json:"preview_hash,omitempty"`
 	PreviewSize int64  `json:"preview_size,omitempty"`
@@ -45,7 +45,7 @@ type fileRecord struct {
 	MetadataKept bool `json:"metadata_kept,omitempty"`
 }
 
-func (r fileRecord) attachment() core.Attachment {
+func (r fileRecord) attachment() engine.Attachment {
 	file := r.Attachment
 	copy(file.Hash[:], r.Hash)
 	copy(file.PreviewHash[:], r.PreviewHash)
@@ -56,9 +56,9 @@ func (r fileRecord) attachment() core.Attachment {
 
 // upload is a file on its way, or one that is complete.
 type upload struct {
-	id        core.ID
-	user      core.ID
-	expires   core.Time
+	id        engine.ID
+	user      engine.ID
+	expires   engine.Time
 	length    int64 // of what is sent; the file can become smaller
 	metadata  string
 	unclaimed bool // a version without claims has completed it, so only the log knows whether it was posted
@@ -71,7 +71,7 @@ type upload struct {
 	source  atomic.Pointer[interrupter] // of the one who came last
 	writing sync.Mutex                  // held by the one who writes; guards what follows
 	sum     hash.Hash                   // of the first received bytes; nil: they must be read again
-	file    atomic.Pointer[core.Attachment]
+	file    atomic.Pointer[engine.Attachment]
 }
 
 // interrupter is a source that can end early.
@@ -93,8 +93,8 @@ func (u *upload) take(from io.Reader) (done func()) {
 
 func (u *upload) complete() bool { return !u.file.Load().Hash.IsZero() }
 
-func (u *upload) state() core.Upload {
-	return core.Upload{Attachment: *u.file.Load(), Length: u.length, Received: u.received.Load(), Expires: u.expires, Metadata: u.metadata}
+func (u *upload) state() engine.Upload {
+	return engine.Upload{Attachment: *u.file.Load(), Length: u.length, Received: u.received.Load(), Expires: u.expires, Metadata: u.metadata}
 }
 
 func (u *upload) record() record {
@@ -110,12 +110,12 @@ func (u *upload) record() record {
 	return r
 }
 
-func (s *Store) part(id core.ID) string { return filepath.Join(s.parts, id.String()) }
+func (s *Store) part(id engine.ID) string { return filepath.Join(s.parts, id.String()) }
 
 // Create begins an upload of n.Size bytes, or refuses it.
-func (s *Store) Create(user core.ID, n core.NewUpload) (core.Upload, error) {
+func (s *Store) Create(user engine.ID, n engine.NewUpload) (engine.Upload, error) {
 	if err := s.admit(user, n.Size); err != nil {
-		return core.Upload{}, s.countRefusal(err)
+		return engine.Upload{}, s.countRefusal(err)
 	}
 	u := s.newUpload(user, n)
 	if n.Size == 0 {
@@ -123,16 +123,16 @@ func (s *Store) Create(user core.ID, n core.NewUpload) (core.Upload, error) {
 	}
 	if err := s.save(u); err != nil {
 		s.forget(u)
-		return core.Upload{}, diskError(err)
+		return engine.Upload{}, diskError(err)
 	}
 	return u.state(), nil
 }
 
 // Save stores a whole file of at most n.Size bytes.
-func (s *Store) Save(user core.ID, n core.NewUpload, from io.Reader) (core.Attachment, error) {
+func (s *Store) Save(user engine.ID, n engine.NewUpload, from io.Reader) (engine.Attachment, error) {
 	most, err := s.allow(user, min(max(n.MinSize, 0), n.Size), n.Size)
 	if err != nil {
-		return core.Attachment{}, s.countRefusal(err)
+		return engine.Attachment{}, s.countRefusal(err)
 	}
 	most.limit(n.Size, errTooLong)
 	u := s.newUpload(user, n)
@@ -148,17 +148,17 @@ func (s *Store) Save(user core.ID, n core.NewUpload, from io.Reader) (core.Attac
 	}
 	if err != nil {
 		s.forget(u)
-		return core.Attachment{}, err
+		return engine.Attachment{}, err
 	}
 	return *u.file.Load(), nil
 }
 
-func (s *Store) newUpload(user core.ID, n core.NewUpload) *upload {
+func (s *Store) newUpload(user engine.ID, n engine.NewUpload) *upload {
 	u := &upload{
-		id: core.MakeID(s.clock.Next(), s.options.Origin), user: user, length: n.Size, metadata: n.Metadata, sum: sha256.New(),
-		expires: core.Time(s.options.Now().Add(uploadLife).UnixMilli()),
+		id: engine.MakeID(s.clock.Next(), s.options.Origin), user: user, length: n.Size, metadata: n.Metadata, sum: sha256.New(),
+		expires: engine.Time(s.options.Now().Add(uploadLife).UnixMilli()),
 	}
-	u.file.Store(&core.Attachment{ID: u.id, Name: cleanName(n.Name), Type: n.Type, Size: n.Size})
+	u.file.Store(&engine.Attachment{ID: u.id, Name: cleanName(n.Name), Type: n.Type, Size: n.Size})
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.uploads[u.id] = u
@@ -166,24 +166,24 @@ func (s *Store) newUpload(user core.ID, n core.NewUpload) *upload {
 	return u
 }
 
-func (s *Store) find(user, id core.ID) (*upload, error) {
+func (s *Store) find(user, id engine.ID) (*upload, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	u := s.uploads[id]
-	if u == nil || u.user != user || u.expires <= core.Time(s.options.Now().UnixMilli()) {
-		return nil, core.ErrNotFound
+	if u == nil || u.user != user || u.expires <= engine.Time(s.options.Now().UnixMilli()) {
+		return nil, engine.ErrNotFound
 	}
 	return u, nil
 }
 
 // Upload returns how far an upload of a user has come. It ends a request that still sends it.
-func (s *Store) Upload(user, id core.ID) (core.Upload, error) {
+func (s *Store) Upload(user, id engine.ID) (engine.Upload, error) {
 	u, err := s.find(user, id)
 	if s.options.State != nil && (err != nil || u.complete()) {
 		return s.findShared(user, id)
 	}
 	if err != nil {
-		return core.Upload{}, err
+		return engine.Upload{}, err
 	}
 	if u.received.Load() == u.length && !u.complete() { // the node stopped between the last byte and the end
 		return s.Append(user, id, u.length, strings.NewReader(""))
@@ -193,37 +193,37 @@ func (s *Store) Upload(user, id core.ID) (core.Upload, error) {
 }
 
 // Uploaded implements engine.Uploads.
-func (s *Store) Uploaded(user, id core.ID) (core.Attachment, error) {
+func (s *Store) Uploaded(user, id engine.ID) (engine.Attachment, error) {
 	if s.options.State != nil {
 		u, err := s.findShared(user, id)
 		if err != nil {
-			return core.Attachment{}, err
+			return engine.Attachment{}, err
 		}
 		return s.posting(user, u.Attachment)
 	}
 	u, err := s.find(user, id)
 	if err != nil || !u.complete() {
-		return core.Attachment{}, core.ErrNotFound
+		return engine.Attachment{}, engine.ErrNotFound
 	}
 	return s.posting(user, *u.file.Load())
 }
 
 // Append adds the next bytes of an upload, which begin at offset. What arrives before an error
 // counts. With the last byte the upload is complete.
-func (s *Store) Append(user, id core.ID, offset int64, from io.Reader) (core.Upload, error) {
+func (s *Store) Append(user, id engine.ID, offset int64, from io.Reader) (engine.Upload, error) {
 	u, err := s.find(user, id)
 	if err != nil {
-		return core.Upload{}, err
+		return engine.Upload{}, err
 	}
 	defer u.take(from)()
 	if _, err = s.find(user, id); err == nil && u.complete() && s.options.State != nil {
 		_, err = s.findShared(user, id)
 	}
 	if err != nil { // it was removed meanwhile, or discarded on another node
-		return core.Upload{}, err
+		return engine.Upload{}, err
 	}
 	if offset != u.received.Load() {
-		return u.state(), &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("the upload continues at byte %d", u.received.Load())}
+		return u.state(), &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("the upload continues at byte %d", u.received.Load())}
 	}
 	if u.complete() {
 		return u.state(), nil
@@ -276,7 +276,7 @@ func (s *Store) finish(u *upload) error {
 }
 
 // Discard ends an upload. A message that names it keeps its file.
-func (s *Store) Discard(user, id core.ID) error {
+func (s *Store) Discard(user, id engine.ID) error {
 	u, err := s.find(user, id)
 	if err == nil {
 		done := u.take(nil)
@@ -339,7 +339,7 @@ func (s *Store) loadUploads() error {
 
 func (s *Store) load(name string) bool {
 	b, err := os.ReadFile(filepath.Join(s.parts, name+recordSuffix))
-	id, malformed := core.ParseID(name)
+	id, malformed := engine.ParseID(name)
 	var r record
 	if err != nil || malformed != nil || json.Unmarshal(b, &r) != nil {
 		return false
@@ -362,5 +362,5 @@ func (s *Store) load(name string) bool {
 }
 
 func diskError(err error) error {
-	return &core.Error{Code: core.CodeUnavailable, Message: "the node cannot store files now", RetryAfter: 10 * time.Second, Err: err}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: "the node cannot store files now", RetryAfter: 10 * time.Second, Err: err}
 }

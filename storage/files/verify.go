@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -32,22 +32,22 @@ type verdicts struct {
 	running singleflight.Group
 
 	mu    sync.Mutex
-	known map[core.FileHash]verdict
+	known map[engine.FileHash]verdict
 }
 
 // get returns the verdict on a file, if it has not changed since.
-func (v *verdicts) get(h core.FileHash, file Info) (verdict, bool) {
+func (v *verdicts) get(h engine.FileHash, file Info) (verdict, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	k, ok := v.known[h]
 	return k, ok && k.file.Size == file.Size && k.file.Placed.Equal(file.Placed)
 }
 
-func (v *verdicts) set(h core.FileHash, k verdict) {
+func (v *verdicts) set(h engine.FileHash, k verdict) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.known == nil {
-		v.known = map[core.FileHash]verdict{}
+		v.known = map[engine.FileHash]verdict{}
 	}
 	for other := range v.known { // evicts at random
 		if len(v.known) < maxVerdicts {
@@ -59,7 +59,7 @@ func (v *verdicts) set(h core.FileHash, k verdict) {
 }
 
 // distrust forgets that a file was intact.
-func (v *verdicts) distrust(h core.FileHash) {
+func (v *verdicts) distrust(h engine.FileHash) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.known[h].intact {
@@ -67,14 +67,14 @@ func (v *verdicts) distrust(h core.FileHash) {
 	}
 }
 
-func (v *verdicts) damaged(h core.FileHash, file Info) bool {
+func (v *verdicts) damaged(h engine.FileHash, file Info) bool {
 	k, ok := v.get(h, file)
 	return ok && !k.intact
 }
 
 // verify reports whether an open file has the content that its hash names. It does not move the
 // file's offset.
-func (s *Store) verify(h core.FileHash, f *os.File) bool {
+func (s *Store) verify(h engine.FileHash, f *os.File) bool {
 	stat, err := f.Stat()
 	if err != nil {
 		return false
@@ -86,7 +86,7 @@ func (s *Store) verify(h core.FileHash, f *os.File) bool {
 	intact, _, _ := s.verdicts.running.Do(string(h[:])+file.Placed.String(), func() (any, error) {
 		sum := sha256.New()
 		_, err := io.Copy(sum, io.NewSectionReader(f, 0, file.Size))
-		intact := err == nil && core.FileHash(sum.Sum(nil)) == h
+		intact := err == nil && engine.FileHash(sum.Sum(nil)) == h
 		s.judge(h, file, intact)
 		return intact, nil
 	})
@@ -94,7 +94,7 @@ func (s *Store) verify(h core.FileHash, f *os.File) bool {
 }
 
 // judge records a verdict, and logs damage once.
-func (s *Store) judge(h core.FileHash, file Info, intact bool) {
+func (s *Store) judge(h engine.FileHash, file Info, intact bool) {
 	if !intact && !s.verdicts.damaged(h, file) {
 		s.damaged.Add(1)
 		s.options.Logger.Error("a file is damaged", "path", s.disk.Where(h))
@@ -108,7 +108,7 @@ func (s *Store) judge(h core.FileHash, file Info, intact bool) {
 }
 
 // Intact is Has for a content whose size is known, so it finds a truncated file without reading it.
-func (s *Store) Intact(f core.StoredFile) bool {
+func (s *Store) Intact(f engine.StoredFile) bool {
 	file, err := s.backend.Stat(context.Background(), f.Hash)
 	if err != nil {
 		return false

@@ -8,13 +8,13 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // eventParser is an event while its line is being parsed.
 type eventParser struct {
-	event core.Event
-	id    core.ID
+	event engine.Event
+	id    engine.ID
 	at    string
 	kind  *kind // nil: unknown
 	said  map[string]bool
@@ -29,7 +29,7 @@ type part struct {
 }
 
 // parseEvent parses the line of an event. Data does not alias the line, and Payload is nil.
-func parseEvent(list []member) (*core.Event, error) {
+func parseEvent(list []member) (*engine.Event, error) {
 	d := eventParser{said: make(map[string]bool, len(list))}
 	for i := range list {
 		d.said[list[i].name] = true
@@ -54,7 +54,7 @@ func (d *eventParser) take(m *member) (err error) {
 	case nameOrigin:
 		var text string
 		if text, err = m.text(); err == nil {
-			d.event.Origin, err = core.ParseOrigin(text)
+			d.event.Origin, err = engine.ParseOrigin(text)
 			if err != nil || len(text) != 16 || strings.ToLower(text) != text || d.event.Origin == 0 {
 				err = fieldErrorf(m.name, "%q is not a valid node id", text)
 			}
@@ -90,7 +90,7 @@ func (d *eventParser) takeKind(m *member) error {
 	if !ok || err != nil || strconv.FormatUint(n, 10) != digits {
 		return fieldErrorf(nameKind, "there is no %q: a later version of klatch may know it", name)
 	}
-	d.event.Kind = core.Kind(n)
+	d.event.Kind = engine.Kind(n)
 	return nil
 }
 
@@ -184,7 +184,7 @@ func (d *eventParser) takeExtra(m *member) error {
 }
 
 // finish encodes the content.
-func (d *eventParser) finish() (*core.Event, error) {
+func (d *eventParser) finish() (*engine.Event, error) {
 	switch {
 	case d.said[nameData] && len(d.parts) > 0:
 		return nil, fieldErrorf(nameData, "it cannot be combined with fields of its content")

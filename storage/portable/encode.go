@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The names of members that every event may have, beside the fields of its kind.
@@ -35,7 +35,7 @@ var emptyMap = []byte{majorMap << 5}
 // clock formats times. It reuses the text of the last second, because most lines have the same
 // second as the line before.
 type clock struct {
-	second core.Time
+	second engine.Time
 	text   []byte // up to the milliseconds
 }
 
@@ -44,7 +44,7 @@ const (
 	timeLayout = "2006-01-02T15:04:05."
 )
 
-func (c *clock) append(dst []byte, t core.Time) []byte {
+func (c *clock) append(dst []byte, t engine.Time) []byte {
 	second, ms := t/aSecond, t%aSecond
 	if c.text == nil || second != c.second {
 		c.second, c.text = second, t.Std().AppendFormat(c.text[:0], timeLayout)
@@ -55,7 +55,7 @@ func (c *clock) append(dst []byte, t core.Time) []byte {
 
 // appendEvent appends the line of an event, with its newline. It returns false if the kind is known
 // and the content cannot be written as fields.
-func (c *clock) appendEvent(dst []byte, e *core.Event, redactions Redaction) (line []byte, readable bool) {
+func (c *clock) appendEvent(dst []byte, e *engine.Event, redactions Redaction) (line []byte, readable bool) {
 	id := e.ID()
 	dst = appendOrigin(append(dst, `{"origin":`...), e.Origin)
 	dst = strconv.AppendUint(append(dst, `,"seq":`...), e.Seq, 10)
@@ -214,11 +214,11 @@ func appendItem(dst []byte, fields []field, r *items) []byte {
 
 func appendNamed(dst []byte, r *items) []byte {
 	b := r.bytes(majorBytes)
-	if len(b) != len(core.ID{}) {
+	if len(b) != len(engine.ID{}) {
 		r.fail()
 		return dst
 	}
-	return appendID(dst, core.ID(b))
+	return appendID(dst, engine.ID(b))
 }
 
 // lastTime is the last millisecond that RFC 3339 can write.
@@ -229,19 +229,19 @@ func appendMoment(dst []byte, r *items) []byte {
 	if n > lastTime {
 		r.fail()
 	}
-	return appendTime(dst, core.Time(n))
+	return appendTime(dst, engine.Time(n))
 }
 
 func appendRole(dst []byte, r *items) []byte {
 	n := r.want(majorUint)
-	if n > uint64(core.RoleOwner) {
+	if n > uint64(engine.RoleOwner) {
 		r.fail()
 		return dst
 	}
-	return append(append(append(dst, '"'), core.Role(n).String()...), '"')
+	return append(append(append(dst, '"'), engine.Role(n).String()...), '"')
 }
 
-func appendOrigin(dst []byte, o core.Origin) []byte {
+func appendOrigin(dst []byte, o engine.Origin) []byte {
 	const digits = "0123456789abcdef"
 	dst = append(dst, '"')
 	for shift := 60; shift >= 0; shift -= 4 {
@@ -261,7 +261,7 @@ var pairs = func() (t [1024][2]byte) {
 
 // appendID writes the same as engine.ID.AppendText, but two digits at a time, because IDs make up
 // half of most lines.
-func appendID(dst []byte, id core.ID) []byte {
+func appendID(dst []byte, id engine.ID) []byte {
 	if id.IsZero() {
 		return append(dst, '"', '"')
 	}
@@ -280,7 +280,7 @@ func appendID(dst []byte, id core.ID) []byte {
 	return append(dst, '"')
 }
 
-func appendTime(dst []byte, t core.Time) []byte { return new(clock).append(dst, t) }
+func appendTime(dst []byte, t engine.Time) []byte { return new(clock).append(dst, t) }
 
 func appendBytes(dst, b []byte) []byte {
 	return append(base64.StdEncoding.AppendEncode(append(dst, '"'), b), '"')

@@ -7,7 +7,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Version is the version of the format. Files of other versions are refused.
@@ -15,14 +15,14 @@ const Version = 1
 
 // Header is the first line of a file. It says what the file contains.
 type Header struct {
-	Version  int           `json:"klatch_export"`
-	Program  string        `json:"klatch"` // the version of klatch that wrote it
-	Node     string        `json:"node"`   // the node it was written by
-	At       core.Time     `json:"at"`
-	After    core.Position `json:"after,omitzero"` // events that the reader must have already
-	Position core.Position `json:"position"`       // events that the reader has after the file
-	Bodies   Bodies        `json:"bodies"`
-	Secrets  bool          `json:"secrets"`
+	Version  int             `json:"klatch_export"`
+	Program  string          `json:"klatch"` // the version of klatch that wrote it
+	Node     string          `json:"node"`   // the node it was written by
+	At       engine.Time     `json:"at"`
+	After    engine.Position `json:"after,omitzero"` // events that the reader must have already
+	Position engine.Position `json:"position"`       // events that the reader has after the file
+	Bodies   Bodies          `json:"bodies"`
+	Secrets  bool            `json:"secrets"`
 }
 
 // Bodies says which bodies of messages a file contains.
@@ -56,7 +56,7 @@ func (h *Header) check() error {
 	case !h.Position.Covers(h.After):
 		return &fieldError{"after", "it is not before the position"}
 	}
-	if o, err := core.ParseOrigin(h.Node); err != nil || o == 0 {
+	if o, err := engine.ParseOrigin(h.Node); err != nil || o == 0 {
 		return &fieldError{"node", "it is not a valid node id"}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // member is one name and value of an object.
@@ -185,7 +185,7 @@ func appendItemOf(dst []byte, f *field, m *member) ([]byte, error) {
 	return m.appendList(dst, func(dst []byte, one *member) ([]byte, error) { return one.appendObject(dst, f.items) })
 }
 
-func appendIDItem(dst []byte, id core.ID) []byte {
+func appendIDItem(dst []byte, id engine.ID) []byte {
 	return append(appendHead(dst, majorBytes, uint64(len(id))), id[:]...)
 }
 
@@ -259,12 +259,12 @@ func (m *member) count() (uint64, error) {
 	return n, nil
 }
 
-func (m *member) id() (id core.ID, err error) {
+func (m *member) id() (id engine.ID, err error) {
 	text, err := m.text()
 	if err != nil || text == "" {
 		return id, err
 	}
-	if id, err = core.ParseID(text); err != nil {
+	if id, err = engine.ParseID(text); err != nil {
 		return id, fieldErrorf(m.name, "%v", err)
 	}
 	return id, nil
@@ -294,7 +294,7 @@ func (m *member) hash() ([]byte, error) {
 	return b, nil
 }
 
-func (m *member) time() (t core.Time, err error) {
+func (m *member) time() (t engine.Time, err error) {
 	text, err := m.text()
 	if err != nil {
 		return 0, err
@@ -305,7 +305,7 @@ func (m *member) time() (t core.Time, err error) {
 	return t, nil
 }
 
-func (m *member) role() (role core.Role, err error) {
+func (m *member) role() (role engine.Role, err error) {
 	text, err := m.text()
 	if err == nil && role.UnmarshalText([]byte(text)) != nil {
 		err = fieldErrorf(m.name, "%q is not a role", text)

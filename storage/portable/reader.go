@@ -7,7 +7,7 @@ import (
 	"io"
 	"maps"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Reader reads a file and checks it. It belongs to one goroutine.
@@ -17,15 +17,15 @@ type Reader struct {
 	sum    *checksum
 	size   int64 // bytes up to the end of the last good line
 	events uint64
-	last   core.ID                // of the last event
-	seqs   map[core.Origin]uint64 // the last sequence number of each origin
-	end    error                  // the error that Next returns from now on
-	tail   Trailer                // set at the end of the file
+	last   engine.ID                // of the last event
+	seqs   map[engine.Origin]uint64 // the last sequence number of each origin
+	end    error                    // the error that Next returns from now on
+	tail   Trailer                  // set at the end of the file
 }
 
 // NewReader returns a Reader that has read the header.
 func NewReader(r io.Reader) (*Reader, error) {
-	out := &Reader{lines: newLines(r), sum: newChecksum(), seqs: map[core.Origin]uint64{}}
+	out := &Reader{lines: newLines(r), sum: newChecksum(), seqs: map[engine.Origin]uint64{}}
 	line, err := out.lines.next()
 	if err == nil {
 		err = out.header.parse(line)
@@ -67,11 +67,11 @@ func (r *Reader) Size() int64 { return r.size }
 func (r *Reader) Trailer() Trailer { return r.tail }
 
 // Reached returns the position after the events that have been read.
-func (r *Reader) Reached() core.Position { return core.PositionOf(r.seqs) }
+func (r *Reader) Reached() engine.Position { return engine.PositionOf(r.seqs) }
 
 // Next returns the next event, without its Payload. At the end of a complete file the error is
 // io.EOF, and ErrCut if the trailer is missing. Other errors are a *LineError or a read error.
-func (r *Reader) Next() (*core.Event, error) {
+func (r *Reader) Next() (*engine.Event, error) {
 	if r.end != nil {
 		return nil, r.end
 	}
@@ -82,7 +82,7 @@ func (r *Reader) Next() (*core.Event, error) {
 	return e, err
 }
 
-func (r *Reader) next() (*core.Event, error) {
+func (r *Reader) next() (*engine.Event, error) {
 	line, err := r.lines.next()
 	number := r.lines.number
 	if errors.Is(err, io.EOF) {
@@ -105,9 +105,9 @@ func (r *Reader) next() (*core.Event, error) {
 		return nil, atLine(r.lines.number, err)
 	}
 	e, err := parseEvent(list)
-	if err == nil && len(e.Data) > core.MaxEventData {
+	if err == nil && len(e.Data) > engine.MaxEventData {
 		err = fmt.Errorf("its content has %d MiB, and more than %d MiB cannot reach the other nodes of a cluster: shorten it",
-			len(e.Data)>>20, core.MaxEventData>>20)
+			len(e.Data)>>20, engine.MaxEventData>>20)
 	}
 	if err == nil {
 		err = r.follow(e)
@@ -131,7 +131,7 @@ func isTrailer(list []member) bool {
 }
 
 // follow checks an event against the events before it and the header.
-func (r *Reader) follow(e *core.Event) error {
+func (r *Reader) follow(e *engine.Event) error {
 	through := r.header.Position.Seq(e.Origin)
 	switch have := r.seqs[e.Origin]; {
 	case through == 0:
@@ -140,7 +140,7 @@ func (r *Reader) follow(e *core.Event) error {
 		return fieldErrorf(nameSeq, "it is %d, and %d of origin %s comes next", e.Seq-earlier(e), have+1, e.Origin)
 	case e.Seq > through:
 		return fieldErrorf(nameSeq, "the header's position ends with %d of origin %s", through, e.Origin)
-	case e.Kind == core.KindSkipped: // its ID may fall between two parts of a continued export
+	case e.Kind == engine.KindSkipped: // its ID may fall between two parts of a continued export
 		r.seqs[e.Origin] = e.Seq
 		return nil
 	case e.ID().Compare(r.last) <= 0:
@@ -151,9 +151,9 @@ func (r *Reader) follow(e *core.Event) error {
 }
 
 // earlier returns how many events before it a skipped event also stands for.
-func earlier(e *core.Event) uint64 {
+func earlier(e *engine.Event) uint64 {
 	r := items{b: e.Data}
-	if e.Kind != core.KindSkipped || r.count(majorMap) == 0 || r.want(majorUint) != 1 {
+	if e.Kind != engine.KindSkipped || r.count(majorMap) == 0 || r.want(majorUint) != 1 {
 		return 0
 	}
 	return r.want(majorUint)

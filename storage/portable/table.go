@@ -1,6 +1,6 @@
 package portable
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // form is how the value of a field is written.
 type form uint8
@@ -29,7 +29,7 @@ type field struct {
 
 // kind is how the events of one kind are written.
 type kind struct {
-	number core.Kind
+	number engine.Kind
 	name   string
 	fields []field // in order of key
 }
@@ -55,10 +55,10 @@ const gone = Deleted | Closed
 
 // The table of kinds. A test fails if a kind or field of package engine is missing.
 var table = []kind{
-	{core.KindNodeKey, "node_key", []field{
+	{engine.KindNodeKey, "node_key", []field{
 		{1, "public", formBytes, 0, nil},
 	}},
-	{core.KindUserCreated, "user_created", []field{
+	{engine.KindUserCreated, "user_created", []field{
 		{1, "username", formText, 0, nil},
 		{2, "display_name", formText, 0, nil},
 		{3, "password", formText, Secret, nil},
@@ -66,57 +66,57 @@ var table = []kind{
 		{5, "bot", formFlag, 0, nil},
 		{6, "invite", formID, 0, nil},
 	}},
-	{core.KindUserUpdated, "user_updated", []field{
+	{engine.KindUserUpdated, "user_updated", []field{
 		{1, "display_name", formText, 0, nil},
 		{2, "password", formText, Secret, nil},
 		{3, "admin", formFlag, 0, nil},
 		{4, "username", formText, 0, nil},
 	}},
-	{core.KindTokenRevoked, "token_revoked", []field{
+	{engine.KindTokenRevoked, "token_revoked", []field{
 		{1, "token", formID, 0, nil}, // never left out: a revoked token must stay revoked
 		{2, "expires_at", formTime, 0, nil},
 	}},
-	{core.KindTokenIssued, "token_issued", []field{
+	{engine.KindTokenIssued, "token_issued", []field{
 		{1, "token", formID, Secret, nil},
 		{2, "expires_at", formTime, Secret, nil},
 		{3, "agent", formText, Secret, nil},
 	}},
-	{core.KindAccountSet, "account_set", []field{
+	{engine.KindAccountSet, "account_set", []field{
 		{1, "disabled", formFlag, 0, nil},
 		{2, "deleted", formFlag, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
-	{core.KindUserBanned, "user_banned", []field{
+	{engine.KindUserBanned, "user_banned", []field{
 		{1, "reason", formText, 0, nil},
 		{2, "until", formTime, 0, nil},
 		{3, "lifted", formFlag, 0, nil},
 		{4, "by", formID, 0, nil},
 	}},
-	{core.KindNetBanned, "network_banned", []field{
+	{engine.KindNetBanned, "network_banned", []field{
 		{1, "network", formText, 0, nil},
 		{2, "reason", formText, 0, nil},
 		{3, "until", formTime, 0, nil},
 		{4, "lifted", formFlag, 0, nil},
 		{5, "by", formID, 0, nil},
 	}},
-	{core.KindInvited, "invited", []field{
+	{engine.KindInvited, "invited", []field{
 		{1, "invite", formID, 0, nil},
 		{2, "expires_at", formTime, 0, nil},
 		{3, "admin", formFlag, 0, nil},
 		{4, "note", formText, 0, nil},
 		{5, "by", formID, 0, nil},
 	}},
-	{core.KindGroupInvited, "group_invited", []field{
+	{engine.KindGroupInvited, "group_invited", []field{
 		{1, "invite", formID, 0, nil},
 		{2, "expires_at", formTime, 0, nil},
 		{3, "uses", formCount, 0, nil},
 		{4, "note", formText, 0, nil},
 		{5, "by", formID, 0, nil},
 	}},
-	{core.KindInviteTaken, "invite_taken", []field{
+	{engine.KindInviteTaken, "invite_taken", []field{
 		{1, "invite", formID, 0, nil},
 	}},
-	{core.KindRoomCreated, "room_created", []field{
+	{engine.KindRoomCreated, "room_created", []field{
 		{1, "name", formText, 0, nil},
 		{2, "topic", formText, 0, nil},
 		{3, "private", formFlag, 0, nil},
@@ -126,34 +126,34 @@ var table = []kind{
 			{2, "role", formRole, 0, nil},
 		}},
 	}},
-	{core.KindRoomUpdated, "room_updated", []field{
+	{engine.KindRoomUpdated, "room_updated", []field{
 		{1, "name", formText, 0, nil},
 		{2, "topic", formText, 0, nil},
 		{3, "private", formFlag, 0, nil},
 		{4, "by", formID, 0, nil},
 	}},
-	{core.KindRoomDeleted, "room_deleted", []field{
+	{engine.KindRoomDeleted, "room_deleted", []field{
 		{1, "by", formID, 0, nil},
 	}},
-	{core.KindRoomArchived, "room_archived", []field{
+	{engine.KindRoomArchived, "room_archived", []field{
 		{1, "archived", formFlag, 0, nil},
 		{2, "by", formID, 0, nil},
 	}},
-	{core.KindRoomDetails, "room_details", []field{
+	{engine.KindRoomDetails, "room_details", []field{
 		{1, "title", formText, 0, nil},
 		{2, "default", formFlag, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
-	{core.KindBlocked, "blocked", []field{
+	{engine.KindBlocked, "blocked", []field{
 		{1, "target", formID, 0, nil},
 		{2, "lifted", formFlag, 0, nil},
 	}},
-	{core.KindMemberSet, "member_set", []field{
+	{engine.KindMemberSet, "member_set", []field{
 		{1, "role", formRole, 0, nil},
 		{2, "by", formID, 0, nil},
 	}},
 	// Mentions are not left out with Closed, because the index still contains those in deleted rooms.
-	{core.KindPosted, "message_posted", []field{
+	{engine.KindPosted, "message_posted", []field{
 		{1, "body", formText, Replaced | gone, nil},
 		{2, "nonce", formText, 0, nil},
 		{3, "reply_to", formID, 0, nil},
@@ -177,44 +177,44 @@ var table = []kind{
 		{9, "thread_only", formFlag, 0, nil},
 		{10, "writer", formText, 0, nil},
 	}},
-	{core.KindEdited, "message_edited", []field{
+	{engine.KindEdited, "message_edited", []field{
 		{1, "message", formID, 0, nil},
 		{2, "body", formText, Replaced | gone, nil},
 		{3, "mentions", formIDs, Replaced | Deleted, nil},
 		{4, "everyone", formFlag, Replaced | Deleted, nil},
 		{5, "end", formText, 0, nil},
 	}},
-	{core.KindDeleted, "message_deleted", []field{
+	{engine.KindDeleted, "message_deleted", []field{
 		{1, "message", formID, 0, nil},
 	}},
-	{core.KindReacted, "reaction_set", []field{
+	{engine.KindReacted, "reaction_set", []field{
 		{1, "message", formID, 0, nil},
 		{2, "emoji", formText, 0, nil},
 		{3, "remove", formFlag, 0, nil},
 	}},
-	{core.KindRead, "read_marked", []field{
+	{engine.KindRead, "read_marked", []field{
 		{1, "message", formID, 0, nil},
 	}},
-	{core.KindAvatarSet, "avatar_set", []field{
+	{engine.KindAvatarSet, "avatar_set", []field{
 		{1, "content", formHash, 0, nil},
 		{2, "size", formCount, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
-	{core.KindRecordSet, "record_set", []field{
+	{engine.KindRecordSet, "record_set", []field{
 		{1, "record_type", formText, 0, nil},
 		{2, "key", formText, 0, nil},
 		{3, "value", formText, Replaced | gone, nil},
 		{4, "message", formID, 0, nil},
 		{5, "sealed", formBytes, Replaced | gone | Secret, nil},
 	}},
-	{core.KindExpired, "messages_expired", []field{
+	{engine.KindExpired, "messages_expired", []field{
 		{1, "before", formID, 0, nil},
 		{2, "more", formFlag, 0, nil},
 	}},
-	{core.KindSkipped, "skipped", []field{
+	{engine.KindSkipped, "skipped", []field{
 		{1, "earlier", formCount, 0, nil},
 	}},
-	{core.KindAttached, "files_attached", []field{
+	{engine.KindAttached, "files_attached", []field{
 		{1, "message", formID, 0, nil},
 		{2, "files", formItems, 0, []field{
 			{1, "sha256", formHash, 0, nil},

@@ -7,7 +7,7 @@ import (
 	"hash"
 	"io"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // writeSize is the number of bytes that a Writer buffers.
@@ -23,7 +23,7 @@ type Writer struct {
 	all    Redaction // of that apply to every event
 	spared Redaction // of that apply to none
 	clock  clock
-	doubt  func(*core.Event) error
+	doubt  func(*engine.Event) error
 	err    error
 }
 
@@ -43,10 +43,10 @@ func NewWriter(w io.Writer, h Header) (*Writer, error) {
 
 // Doubt sets a function that decides about content of a known kind that cannot be written as fields.
 // If it returns nil, the content is exported as raw data. An error ends the file.
-func (w *Writer) Doubt(ask func(e *core.Event) error) { w.doubt = ask }
+func (w *Writer) Doubt(ask func(e *engine.Event) error) { w.doubt = ask }
 
 // Event writes an event. It uses Data and ignores Payload. The header decides which redactions apply.
-func (w *Writer) Event(e *core.Event, redactions Redaction) error {
+func (w *Writer) Event(e *engine.Event, redactions Redaction) error {
 	if w.err != nil {
 		return w.err
 	}

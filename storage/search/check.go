@@ -5,12 +5,12 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Check parses all of a segment, and calls fn for each of its documents. It returns ErrFormat if a
 // part is malformed, out of order or missing.
-func (s *Segment) Check(prefix []byte, index *pebble.Iterator, fn func(room core.ID, stamp core.Stamp)) error {
+func (s *Segment) Check(prefix []byte, index *pebble.Iterator, fn func(room engine.ID, stamp engine.Stamp)) error {
 	r := reader{prefix: prefix, index: index}
 	rooms, stamps, err := r.documents(s, nil, nil)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Index is what a search reads. The segments and tails have each document once, and the iterator has
@@ -30,7 +30,7 @@ type Candidates struct {
 
 	query    *Query
 	stamps   stampRange
-	rooms    []core.ID
+	rooms    []engine.ID
 	tails    []*tailSearch
 	segments []*Segment // that have not been read, in order of their highest stamp
 	runs     runs
@@ -52,7 +52,7 @@ var bufferPool = sync.Pool{New: func() any { return new(buffers) }}
 
 // hit is a document that satisfies all conditions.
 type hit struct {
-	stamp core.Stamp
+	stamp engine.Stamp
 	room  int // its place in the list of those searched
 }
 
@@ -87,14 +87,14 @@ func (h *runs) Push(r any)        { *h = append(*h, r.(run)) }
 func (h *runs) Pop() any          { *h = (*h)[:len(*h)-1]; return nil }
 
 // Find starts a search in the rooms of s, which are in order.
-func (q *Query) Find(s *core.SearchQuery, x *Index) *Candidates {
+func (q *Query) Find(s *engine.SearchQuery, x *Index) *Candidates {
 	c := &Candidates{
 		query: q, rooms: s.Rooms, reader: reader{prefix: x.Prefix, index: x.Keys},
 		stamps: stampRange{max(1, s.After.Stamp()), math.MaxUint64},
 	}
 	if !s.Before.IsZero() {
 		c.stamps.last = s.Before.Stamp()
-		if s.Before == core.MakeID(c.stamps.last, 0) { // no message of that stamp is before it
+		if s.Before == engine.MakeID(c.stamps.last, 0) { // no message of that stamp is before it
 			c.stamps.last--
 		}
 	}
@@ -111,7 +111,7 @@ func (q *Query) Find(s *core.SearchQuery, x *Index) *Candidates {
 }
 
 // Newest returns the highest stamp that the next candidate may have; 0 at the end.
-func (c *Candidates) Newest() (s core.Stamp) {
+func (c *Candidates) Newest() (s engine.Stamp) {
 	if len(c.runs) > 0 {
 		s = c.runs[0].last().stamp
 	}
@@ -126,7 +126,7 @@ func (c *Candidates) Newest() (s core.Stamp) {
 
 // Next returns the next candidate. If it only had to look into a part of the index, ok is false;
 // continue.
-func (c *Candidates) Next() (id core.ID, stamp core.Stamp, ok bool, err error) {
+func (c *Candidates) Next() (id engine.ID, stamp engine.Stamp, ok bool, err error) {
 	newest := c.Newest()
 	for _, t := range c.tails {
 		if t.next() >= newest {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // span is a part of a text, in bytes.
@@ -13,13 +13,13 @@ type span struct{ start, end int }
 
 // Match reports whether a message is a result, and returns which parts of its body match, as
 // SearchResult.Marks has them.
-func (q *Query) Match(m *core.Message) (marks [][2]int, ok bool) {
+func (q *Query) Match(m *engine.Message) (marks [][2]int, ok bool) {
 	marks, _, ok = q.MatchFiles(m)
 	return marks, ok
 }
 
 // MatchFiles is Match, and also returns which of the message's files match by name or description.
-func (q *Query) MatchFiles(m *core.Message) (marks [][2]int, files []int, ok bool) {
+func (q *Query) MatchFiles(m *engine.Message) (marks [][2]int, files []int, ok bool) {
 	if !q.passesFilters(m) {
 		return nil, nil, false
 	}
@@ -40,7 +40,7 @@ func (q *Query) MatchFiles(m *core.Message) (marks [][2]int, files []int, ok boo
 	return inUTF16(m.Body, join(q.spans)), files, true
 }
 
-func (q *Query) passesFilters(m *core.Message) bool {
+func (q *Query) passesFilters(m *engine.Message) bool {
 	switch {
 	case m.Deleted, len(q.from) > 0 && !slices.Contains(q.from, m.User), slices.Contains(q.notFrom, m.User):
 		return false

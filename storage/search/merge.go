@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // fanIn is how many segments become one.
@@ -76,7 +76,7 @@ func Merge(prefix []byte, in []*Segment, open func() (*pebble.Iterator, error), 
 // mergeRooms numbers the documents of all segments anew, and begins the segment.
 func (m *merger) mergeRooms() (err error) {
 	var parts, rooms []roomDocs
-	all, numbers, order := make([]core.Stamp, 0, m.count), make([]uint32, m.count), make([]uint32, 0, m.count)
+	all, numbers, order := make([]engine.Stamp, 0, m.count), make([]uint32, m.count), make([]uint32, 0, m.count)
 	for i := range m.in {
 		in := &m.in[i]
 		in.docs = numbers[len(all):][:in.segment.count]
@@ -98,7 +98,7 @@ func (m *merger) mergeRooms() (err error) {
 	for doc, old := range order {
 		numbers[old] = uint32(doc)
 	}
-	m.stamp = func(doc int) core.Stamp { return all[order[doc]] }
+	m.stamp = func(doc int) engine.Stamp { return all[order[doc]] }
 	return m.begin(rooms)
 }
 

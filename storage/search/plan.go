@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // condition is patterns of which the terms of a document must satisfy one, or must satisfy none.
@@ -69,7 +69,7 @@ func (q *Query) plan() {
 	}
 }
 
-func authorTerms(users []core.ID) (terms []term) {
+func authorTerms(users []engine.ID) (terms []term) {
 	for _, id := range users {
 		terms = append(terms, authorTerm(id))
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Query is a compiled engine.SearchQuery. It belongs to one goroutine.
@@ -14,7 +14,7 @@ type Query struct {
 	Cost int
 
 	clauses       []clause
-	from, notFrom []core.ID
+	from, notFrom []engine.ID
 	link, noLink  bool
 	file, noFile  bool
 	conditions    []condition // that a message's terms must satisfy
@@ -53,7 +53,7 @@ const maxInflected = 8
 
 // Compile prepares a query. It returns nil if the query names nothing that messages have: no word,
 // author, link or file, unless it asks for all messages.
-func Compile(s *core.SearchQuery) *Query {
+func Compile(s *engine.SearchQuery) *Query {
 	q := &Query{from: s.FromAny, notFrom: s.NotFrom, link: s.Link, noLink: s.NoLink, file: s.File, noFile: s.NoFile}
 	if !s.From.IsZero() {
 		q.from = append(slices.Clip(q.from), s.From)
@@ -87,7 +87,7 @@ func isPunctuation(symbols []byte) bool {
 }
 
 // compile returns the phrase of some words and, if loose, other ways to write them.
-func (q *Query) compile(s core.SearchWords, loose bool, language string) []phrase {
+func (q *Query) compile(s engine.SearchWords, loose bool, language string) []phrase {
 	t := &q.text
 	t.Set(s.Text)
 	n := len(t.words)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Load returns the segments that an index has, in order.
@@ -42,7 +42,7 @@ type reader struct {
 }
 
 // ranges appends the documents that rooms have in a segment. The rooms are in order.
-func (r *reader) ranges(dst []docRange, s *Segment, rooms []core.ID) ([]docRange, error) {
+func (r *reader) ranges(dst []docRange, s *Segment, rooms []engine.ID) ([]docRange, error) {
 	r.key = s.appendKey(r.key[:0], r.prefix, sectionRooms)
 	section := len(r.key)
 	for i := 0; i < len(rooms); {
@@ -63,13 +63,13 @@ func (r *reader) ranges(dst []docRange, s *Segment, rooms []core.ID) ([]docRange
 			return nil, ErrFormat
 		}
 		for at := 0; at < n && i < len(rooms); i++ {
-			if core.ID(id(at)) != rooms[i] {
+			if engine.ID(id(at)) != rooms[i] {
 				at += sort.Search(n-at, func(k int) bool { return bytes.Compare(id(at+k), rooms[i][:]) >= 0 })
 			}
 			if at == n {
 				break // a later chunk may have the room
 			}
-			if core.ID(id(at)) == rooms[i] {
+			if engine.ID(id(at)) == rooms[i] {
 				start, end := binary.BigEndian.Uint32(chunk[at*roomSize:]), binary.BigEndian.Uint32(chunk[(at+1)*roomSize:])
 				if start > end || int(end) > s.count {
 					return nil, ErrFormat
@@ -85,8 +85,8 @@ func (r *reader) ranges(dst []docRange, s *Segment, rooms []core.ID) ([]docRange
 // stampList is a chunk of the documents' stamps.
 type stampList []byte
 
-func (b stampList) at(doc int) core.Stamp {
-	return core.Stamp(binary.BigEndian.Uint64(b[doc%stampChunk*stampSize:]))
+func (b stampList) at(doc int) engine.Stamp {
+	return engine.Stamp(binary.BigEndian.Uint64(b[doc%stampChunk*stampSize:]))
 }
 
 // stamps returns a chunk. It is valid until the iterator moves.
@@ -131,12 +131,12 @@ func (r *reader) bucket() (bucket, error) {
 
 // roomDocs is a room with its documents.
 type roomDocs struct {
-	id         core.ID
+	id         engine.ID
 	start, end int
 }
 
 // documents appends the rooms and the stamps of a segment. The documents of the rooms are places in all.
-func (r *reader) documents(s *Segment, rooms []roomDocs, all []core.Stamp) ([]roomDocs, []core.Stamp, error) {
+func (r *reader) documents(s *Segment, rooms []roomDocs, all []engine.Stamp) ([]roomDocs, []engine.Stamp, error) {
 	base, end := len(all), 0
 	err := r.each(s, sectionRooms, func(v []byte) error {
 		for ; len(v) >= roomSize+4; v = v[roomSize:] {
@@ -144,7 +144,7 @@ func (r *reader) documents(s *Segment, rooms []roomDocs, all []core.Stamp) ([]ro
 			if start != end || next < start {
 				return ErrFormat
 			}
-			rooms, end = append(rooms, roomDocs{core.ID(v[4:roomSize]), base + start, base + next}), next
+			rooms, end = append(rooms, roomDocs{engine.ID(v[4:roomSize]), base + start, base + next}), next
 		}
 		return nil
 	})

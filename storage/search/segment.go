@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // This file has the format of the index on disk. A segment is a set of documents that never changes.
@@ -33,7 +33,7 @@ const (
 const (
 	stampSize  = 8
 	infoSize   = 8 + 2*stampSize
-	roomSize   = 4 + len(core.ID{})
+	roomSize   = 4 + len(engine.ID{})
 	roomChunk  = 1024
 	stampChunk = 4096
 	maxDocs    = 1 << 20 // in a segment
@@ -86,8 +86,8 @@ func parseSegment(key, value []byte) (*Segment, error) {
 		count:    int(binary.BigEndian.Uint32(value)),
 		size:     int(binary.BigEndian.Uint32(value[4:])),
 		stamps: stampRange{
-			core.Stamp(binary.BigEndian.Uint64(value[8:])),
-			core.Stamp(binary.BigEndian.Uint64(value[8+stampSize:])),
+			engine.Stamp(binary.BigEndian.Uint64(value[8:])),
+			engine.Stamp(binary.BigEndian.Uint64(value[8+stampSize:])),
 		},
 	}, nil
 }

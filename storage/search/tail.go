@@ -5,14 +5,14 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Document is what is indexed of a post, or of an edit.
 type Document struct {
-	Room   core.ID
-	Stamp  core.Stamp // of the message
-	Author core.ID
+	Room   engine.ID
+	Stamp  engine.Stamp // of the message
+	Author engine.ID
 	Body   string
 	Files  bool
 	Names  string // the names and descriptions of the files, each ended by a zero byte
@@ -22,10 +22,10 @@ type Document struct {
 // goroutine adds documents while others read.
 type Tail struct {
 	mu       sync.RWMutex
-	newest   map[core.ID]int32 // the last entry of each room
+	newest   map[engine.ID]int32 // the last entry of each room
 	entries  []entry
-	newestOf []core.Stamp // the highest stamp of each tailPart entries
-	high     []uint64     // all terms; a query compares only these integers
+	newestOf []engine.Stamp // the highest stamp of each tailPart entries
+	high     []uint64       // all terms; a query compares only these integers
 	low      []uint32
 	next     []byte // their followers
 
@@ -36,7 +36,7 @@ type Tail struct {
 
 // entry is a document. Those of a room are a list, for the writer.
 type entry struct {
-	stamp  core.Stamp
+	stamp  engine.Stamp
 	room   int32  // the number of its room in the tail
 	before int32  // the entry before it in its room; -1: none
 	end    uint32 // of its terms, which begin where those of the entry before end
@@ -47,7 +47,7 @@ type entry struct {
 const tailPart = 256
 
 // NewTail returns an empty tail.
-func NewTail() *Tail { return &Tail{newest: map[core.ID]int32{}} }
+func NewTail() *Tail { return &Tail{newest: map[engine.ID]int32{}} }
 
 // Successor returns an empty tail with space for a little more than this one has. Growing to that size
 // would allocate five times as much.
@@ -114,13 +114,13 @@ func (t *Tail) termsOf(i int32) (from, to uint32) {
 // tailSearch goes through a tail part by part, the newest entries first.
 type tailSearch struct {
 	tail   *Tail
-	rooms  []int        // the place of each of the tail's rooms in the list of those searched, or -1
-	marks  marks        // that entries must have
-	end    int          // of the entries that are left
-	newest []core.Stamp // the highest stamp up to each part
+	rooms  []int          // the place of each of the tail's rooms in the list of those searched, or -1
+	marks  marks          // that entries must have
+	end    int            // of the entries that are left
+	newest []engine.Stamp // the highest stamp up to each part
 }
 
-func (t *Tail) search(rooms []core.ID, q *Query) *tailSearch {
+func (t *Tail) search(rooms []engine.ID, q *Query) *tailSearch {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	s := &tailSearch{tail: t, rooms: make([]int, len(t.newest)), end: len(t.entries), newest: slices.Clone(t.newestOf)}
@@ -143,7 +143,7 @@ func (t *Tail) search(rooms []core.ID, q *Query) *tailSearch {
 }
 
 // next returns the highest stamp that the entries that are left may have; 0: none.
-func (s *tailSearch) next() core.Stamp {
+func (s *tailSearch) next() engine.Stamp {
 	if s.end == 0 {
 		return 0
 	}
@@ -179,6 +179,6 @@ func (t *Tail) satisfies(i int32, conditions []condition) bool {
 }
 
 // stampRange is a range of stamps, both ends included.
-type stampRange struct{ first, last core.Stamp }
+type stampRange struct{ first, last engine.Stamp }
 
-func (r stampRange) has(s core.Stamp) bool { return r.first <= s && s <= r.last }
+func (r stampRange) has(s engine.Stamp) bool { return r.first <= s && s <= r.last }

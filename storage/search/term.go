@@ -7,7 +7,7 @@ import (
 	"math/bits"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // term is the first 12 bytes of a word, as integers that sort as the bytes do. Words that begin
@@ -139,7 +139,7 @@ const (
 )
 
 // authorTerm mixes the bits of an id, because ids begin with a time and would all share one bucket.
-func authorTerm(user core.ID) term {
+func authorTerm(user engine.ID) term {
 	stamp, origin := binary.BigEndian.Uint64(user[:8]), binary.BigEndian.Uint64(user[8:])
 	return term{high: markAuthor<<56 | (stamp+origin*mixer)*mixer>>8, low: uint32((origin + stamp*mixer) * mixer >> 32)}
 }

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Sink receives keys in ascending order. A Pebble table is one.
@@ -21,7 +21,7 @@ type writer struct {
 	*Segment
 	prefix     []byte
 	out        Sink
-	stamp      func(doc int) core.Stamp
+	stamp      func(doc int) engine.Stamp
 	postings   int // written so far
 	terms      dictionary
 	key, value []byte
@@ -103,7 +103,7 @@ func (t *Tail) Replace(prefix []byte, old *Segment, out Sink) (*Segment, error) 
 func (t *Tail) write(prefix []byte, s *Segment, out Sink) (*Segment, error) {
 	rooms, entries := t.byRoom()
 	s.count, s.size = len(entries), t.Size()
-	w := writer{Segment: s, prefix: prefix, out: out, stamp: func(doc int) core.Stamp { return t.entries[entries[doc]].stamp }}
+	w := writer{Segment: s, prefix: prefix, out: out, stamp: func(doc int) engine.Stamp { return t.entries[entries[doc]].stamp }}
 	if err := w.begin(rooms); err != nil {
 		return nil, err
 	}
@@ -162,7 +162,7 @@ func (t *Tail) byBucket(entries []int32) (all []posting, ends []uint32) {
 // byRoom returns the rooms, and the entries in the order of a segment.
 func (t *Tail) byRoom() (rooms []roomDocs, entries []int32) {
 	entries = make([]int32, 0, len(t.entries))
-	for _, id := range slices.SortedFunc(maps.Keys(t.newest), core.ID.Compare) {
+	for _, id := range slices.SortedFunc(maps.Keys(t.newest), engine.ID.Compare) {
 		start := len(entries)
 		for i := t.newest[id]; i >= 0; i = t.entries[i].before {
 			entries = append(entries, i)

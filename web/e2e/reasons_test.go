@@ -17,7 +17,7 @@ import (
 // The page translates a reason by its English sentence, so a reworded one would silently stay English.
 func TestReasonsAreTheServers(t *testing.T) {
 	var source strings.Builder
-	for _, dir := range []string{"../../internal/core", "../../internal/features", "../../storage/files"} {
+	for _, dir := range []string{"../../engine", "../../internal/features", "../../storage/files"} {
 		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err

@@ -23,6 +23,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -202,11 +203,11 @@ type node struct {
 func (s *site) start(fs *vfs.MemFS) *node {
 	n := &node{site: s, fs: fs, contents: map[engine.FileHash][]byte{}, uploads: map[engine.ID]engine.Attachment{}}
 	n.test = enginetest.New(s.t, "data", storage.Options{FS: fs, Memory: 8 << 20, Now: s.now}).Start(engine.Config{Now: s.now, Uploads: n, MaxMessage: 1 << 20})
-	n.Engine, n.store = n.test.Facade(), n.test.Storage
+	n.Engine, n.store = n.test.Engine, n.test.Storage
 	n.backup = newService(s.repository(), Config{
 		Store: n.store, Open: n.open, Keep: 7 * day, Ready: func() bool { return true }, Now: s.now, Logger: slog.New(slog.DiscardHandler),
 		Files: map[string][]byte{"settings.yaml": []byte("memory: 8MiB\n")},
-		Note:  func(ctx context.Context) error { _, err := n.NoteBackup(ctx); return err },
+		Note:  func(ctx context.Context) error { _, err := community.NoteBackup(ctx, n.Engine); return err },
 	})
 	return n
 }

@@ -6,7 +6,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Relay carries one notice that is not stored.
@@ -51,7 +50,7 @@ func Deliver(e *engine.Engine, b []byte) error {
 	}
 	switch r.Type {
 	case "typing":
-		(*core.Engine)(e).PeerTyping(&engine.TypingNotice{Type: r.Type, Room: r.Room, User: r.User}, r.After)
+		e.PeerTyping(&engine.TypingNotice{Type: r.Type, Room: r.Room, User: r.User}, r.After)
 	case "signal", "interaction":
 		e.PeerNotice(&engine.SignalNotice{Type: r.Type, Room: r.Room, User: r.User, Name: r.Name, Data: r.Data})
 	case "read":

@@ -44,7 +44,6 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
@@ -158,7 +157,7 @@ func timeFor(size int) time.Duration {
 
 // Read calls read until there is room for its result, and holds that room. If waited is true,
 // read must check the caller's rights again. Each call takes a turn in queue, unless that is nil.
-func Read[T any](ctx context.Context, b *Budget, queue *core.ReadQueue, user engine.ID, read func(waited bool) (result T, size int, err error)) (none T, _ *Hold, _ error) {
+func Read[T any](ctx context.Context, b *Budget, queue *engine.ReadQueue, user engine.ID, read func(waited bool) (result T, size int, err error)) (none T, _ *Hold, _ error) {
 	var held *Hold
 	defer func() { held.Release() }() // also if read panics
 	deadline := time.Now().Add(Timeout)
@@ -199,7 +198,7 @@ func turnDeadline(ctx context.Context, deadline time.Time) time.Time {
 
 var errOverloaded = &engine.Error{Code: engine.CodeUnavailable, Message: "the node has too many reads to answer: try again", RetryAfter: time.Second}
 
-func readInTurn[T any](ctx context.Context, b *Budget, queue *core.ReadQueue, user engine.ID, deadline time.Time, waited bool, read func(bool) (T, int, error)) (none T, size int, err error) {
+func readInTurn[T any](ctx context.Context, b *Budget, queue *engine.ReadQueue, user engine.ID, deadline time.Time, waited bool, read func(bool) (T, int, error)) (none T, size int, err error) {
 	leave := func() {}
 	if queue != nil { // first, so that those who wait in one queue hold nothing that the other needs
 		place, queued, err := queue.Enter(ctx, user, turnDeadline(ctx, deadline))

@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Config configures a Server. Sockets and Accept are required. The zero value of any other
@@ -45,7 +45,7 @@ type Config struct {
 
 	// Admit decides whether a request may open a session. release is called when the session
 	// has ended. Default: all are admitted.
-	Admit func(*http.Request) (release func(), err *core.Error)
+	Admit func(*http.Request) (release func(), err *engine.Error)
 
 	// Origin returns what CORS allows for a request: the origin or "*" as the value of
 	// Access-Control-Allow-Origin, or "" for nothing. WebSockets are accepted from pages of
@@ -74,7 +74,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.Forward = func(http.ResponseWriter, *http.Request, string) bool { return false }
 	}
 	if c.Admit == nil {
-		c.Admit = func(*http.Request) (func(), *core.Error) { return func() {}, nil }
+		c.Admit = func(*http.Request) (func(), *engine.Error) { return func() {}, nil }
 	}
 	if c.Origin == nil {
 		c.Origin = func(*http.Request) (string, bool) { return "", false }

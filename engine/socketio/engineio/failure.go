@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // failure is an error in the form that clients of Engine.IO know.
@@ -34,18 +34,18 @@ func (f failure) write(w http.ResponseWriter, status int) {
 }
 
 // refuse answers a valid request that cannot be served.
-func refuse(w http.ResponseWriter, e *core.Error) {
+func refuse(w http.ResponseWriter, e *engine.Error) {
 	if e.RetryAfter > 0 {
 		w.Header().Set("Retry-After", strconv.Itoa(int((e.RetryAfter+time.Second-1)/time.Second)))
 	}
 	failure{forbidden.Code, e.Message}.write(w, statusOf(e.Code))
 }
 
-func statusOf(code core.Code) int {
+func statusOf(code engine.Code) int {
 	switch code {
-	case core.CodeRateLimited:
+	case engine.CodeRateLimited:
 		return http.StatusTooManyRequests
-	case core.CodeForbidden, core.CodeUnauthorized:
+	case engine.CodeForbidden, engine.CodeUnauthorized:
 		return http.StatusForbidden
 	}
 	return http.StatusServiceUnavailable

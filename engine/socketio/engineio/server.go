@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The names of the transports.
@@ -128,7 +128,7 @@ func (srv *Server) handshake(w http.ResponseWriter, r *http.Request, query url.V
 func (srv *Server) open(s *Session, w http.ResponseWriter, r *http.Request) {
 	if !srv.enter() {
 		s.release()
-		refuse(w, core.ErrUnavailable)
+		refuse(w, engine.ErrUnavailable)
 		return
 	}
 	s.Send(s.opening())
@@ -283,6 +283,6 @@ func (s *Session) shutdown() {
 }
 
 func (s *Session) shutdownLocked() {
-	with := closeText{core.CloseLeaving, "the server is going away"}
+	with := closeText{engine.CloseLeaving, "the server is going away"}
 	s.cutLocked(ReasonShuttingDown, with, append(s.queue, closeFrame)...)
 }

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
-var _ core.Conn = (*Session)(nil)
+var _ engine.Conn = (*Session)(nil)
 
 // ErrClosed is returned by Session.Drained after the end of the session.
 var ErrClosed = errors.New("the session is closed")
@@ -73,7 +73,7 @@ type Session struct {
 }
 
 type closeText struct {
-	code core.CloseCode
+	code engine.CloseCode
 	text string
 }
 
@@ -147,7 +147,7 @@ func (s *Session) queueLocked(frame []byte) {
 	if len(frame) > largeFrame && s.large == 0 {
 		s.large = cost
 	} else if s.bytes > 0 && s.bytes-s.large+cost > s.server.config.QueueBytes {
-		s.cutLocked(ReasonTooSlow, closeText{core.CloseTooSlow, "too slow"}, closeFrame)
+		s.cutLocked(ReasonTooSlow, closeText{engine.CloseTooSlow, "too slow"}, closeFrame)
 		return
 	}
 	s.queue = append(s.queue, frame)
@@ -209,7 +209,7 @@ func (s *Session) Queued() int {
 // receives both there. Close returns at once. The session waits for its client for at most
 // Config.CloseTimeout. Only the first call has an effect. The handler receives
 // ReasonForcedClose.
-func (s *Session) Close(code core.CloseCode, text string) {
+func (s *Session) Close(code engine.CloseCode, text string) {
 	s.leave(ReasonForcedClose, closeText{code, text})
 }
 
@@ -218,16 +218,16 @@ func (s *Session) End(reason Reason) {
 	s.leave(reason, closeText{codeOf(reason), string(reason)})
 }
 
-func codeOf(reason Reason) core.CloseCode {
+func codeOf(reason Reason) engine.CloseCode {
 	switch reason {
 	case ReasonParseError:
-		return core.CloseProtocolError
+		return engine.CloseProtocolError
 	case ReasonTooSlow:
-		return core.CloseTooSlow
+		return engine.CloseTooSlow
 	case ReasonShuttingDown:
-		return core.CloseLeaving
+		return engine.CloseLeaving
 	}
-	return core.CloseNormal
+	return engine.CloseNormal
 }
 
 // leave ends the session after what is queued has been sent. The poll that receives the
@@ -360,7 +360,7 @@ func (s *Session) receive(p packet) {
 func (s *Session) closedByClient() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.endLocked(ReasonTransportClose, closeText{core.CloseNormal, ""}, noopFrame)
+	s.endLocked(ReasonTransportClose, closeText{engine.CloseNormal, ""}, noopFrame)
 }
 
 // misused ends a session to which the program gave something that is not a frame.

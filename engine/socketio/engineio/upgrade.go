@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // serveUpgrade accepts a WebSocket for a polling session. The session continues to poll
@@ -16,7 +16,7 @@ func (s *Session) serveUpgrade(w http.ResponseWriter, r *http.Request) {
 	if !s.beginProbe(l) {
 		// Accepted and closed, as the reference does: a browser tells its page nothing of a refusal.
 		if c, err := sockets.Accept(w, r, s.server.acceptance(unwanted{})); err == nil {
-			c.Close(core.CloseNormal, "the session already has a WebSocket")
+			c.Close(engine.CloseNormal, "the session already has a WebSocket")
 		}
 		return
 	}
@@ -46,7 +46,7 @@ func (s *Session) bindProbe(l *link, c *socket.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if l.conn = c; l.dropped {
-		c.Close(core.CloseNormal, "")
+		c.Close(engine.CloseNormal, "")
 	}
 }
 
@@ -56,7 +56,7 @@ func (l *link) probe(c *socket.Conn, p packet, err error) {
 	switch {
 	case err != nil || p.binary:
 		s.probeFailed(l)
-		c.Close(core.CloseProtocolError, "")
+		c.Close(engine.CloseProtocolError, "")
 	case p.kind == typePing && string(p.data) == probe:
 		if s.answerProbe(l) {
 			c.Send(probeFrame)
@@ -65,7 +65,7 @@ func (l *link) probe(c *socket.Conn, p packet, err error) {
 		l.live = s.moveTo(l, c)
 	default:
 		s.probeFailed(l)
-		c.Close(core.CloseProtocolError, "")
+		c.Close(engine.CloseProtocolError, "")
 	}
 }
 
@@ -114,13 +114,13 @@ func (s *Session) dropProbeLocked() {
 	}
 	s.probing, s.probed = nil, false
 	if l.dropped = true; l.conn != nil {
-		l.conn.Close(core.CloseNormal, "")
+		l.conn.Close(engine.CloseNormal, "")
 	}
 }
 
 // unwanted is the handler of a WebSocket that nobody needs.
 type unwanted struct{}
 
-func (unwanted) Message(*socket.Conn, bool, []byte)         {}
-func (unwanted) Beat(*socket.Conn)                          {}
-func (unwanted) Closed(*socket.Conn, core.CloseCode, error) {}
+func (unwanted) Message(*socket.Conn, bool, []byte)           {}
+func (unwanted) Beat(*socket.Conn)                            {}
+func (unwanted) Closed(*socket.Conn, engine.CloseCode, error) {}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // closeTooLarge is RFC 6455's code for a message past the limit.
-const closeTooLarge core.CloseCode = 1009
+const closeTooLarge engine.CloseCode = 1009
 
 // link connects a session to one WebSocket.
 type link struct {
@@ -48,7 +48,7 @@ func (l *link) Beat(c *socket.Conn) {
 }
 
 // Closed implements socket.Handler.
-func (l *link) Closed(c *socket.Conn, code core.CloseCode, err error) {
+func (l *link) Closed(c *socket.Conn, code engine.CloseCode, err error) {
 	s := l.session
 	if !l.live {
 		s.probeFailed(l)
@@ -59,7 +59,7 @@ func (l *link) Closed(c *socket.Conn, code core.CloseCode, err error) {
 	s.finish()
 }
 
-func reasonOf(code core.CloseCode, err error) Reason {
+func reasonOf(code engine.CloseCode, err error) Reason {
 	switch {
 	case errors.Is(err, socket.ErrHeartbeat):
 		return ReasonPingTimeout
@@ -132,7 +132,7 @@ func (srv *Server) acceptance(h socket.Handler) socket.Accept {
 			case http.StatusForbidden:
 				failure{forbidden.Code, refusal.Reason}.write(w, refusal.Status)
 			case http.StatusServiceUnavailable:
-				refuse(w, core.ErrUnavailable)
+				refuse(w, engine.ErrUnavailable)
 			default:
 				badRequest.write(w, http.StatusBadRequest)
 			}

@@ -3,23 +3,23 @@ package accounts
 import (
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
-var errSuspended = &core.Error{Code: core.CodeForbidden, Message: "the identity provider no longer admits this account: use single sign-on, or ask an administrator to unlink it"}
+var errSuspended = &engine.Error{Code: engine.CodeForbidden, Message: "the identity provider no longer admits this account: use single sign-on, or ask an administrator to unlink it"}
 
 // checkProvider tells the holder of a suspended account's password, or of a link that sets one, what to do.
-func checkProvider(from core.Secrets, user core.ID) error {
+func checkProvider(from engine.Secrets, user engine.ID) error {
 	st, err := from.Standing(user)
 	if st.Suspended {
 		return errSuspended
 	}
-	return core.IgnoreNotFound(err)
+	return engine.IgnoreNotFound(err)
 }
 
-func passwordWay(_ *core.Engine, from feature.AccountReader, user core.ID) ([]feature.WayIn, error) {
+func passwordWay(_ *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
 	phc, _, err := from.Credentials(user)
 	if phc == "" {
 		return nil, err
@@ -31,7 +31,7 @@ func passwordWay(_ *core.Engine, from feature.AccountReader, user core.ID) ([]fe
 	return []feature.WayIn{way}, err
 }
 
-func waysIn(e *core.Engine, from feature.AccountReader, user core.ID) ([]feature.WayIn, error) {
+func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
 	ways, err1 := passwordWay(e, from, user)
 	sessions, err2 := SignIns(e, from, user)
 	for _, s := range sessions {
@@ -39,21 +39,21 @@ func waysIn(e *core.Engine, from feature.AccountReader, user core.ID) ([]feature
 			ways = append(ways, feature.WayIn{Kind: "session", Name: s.Agent, Since: s.At, Recovery: feature.Ends})
 		}
 	}
-	return ways, core.FirstError(err1, err2)
+	return ways, engine.FirstError(err1, err2)
 }
 
 // LockOut removes a user's password, and ends all their tokens and password links, recorded or not.
-func LockOut(b *core.Batch, user core.ID) error {
-	if err := updateUser(b, user, core.UserUpdated{Password: new("")}); err != nil {
+func LockOut(b *engine.Batch, user engine.ID) error {
+	if err := updateUser(b, user, engine.UserUpdated{Password: new("")}); err != nil {
 		return err
 	}
-	return core.SessionEnds.SetIn(b, core.OfUser(user), "", b.Stamp().Time())
+	return engine.SessionEnds.SetIn(b, engine.OfUser(user), "", b.Stamp().Time())
 }
 
 // dropChosenAddress runs before an administrator hands an account back, by enabling it or setting its
 // password. A thief may have chosen its address, and would reset that password. A disabled account keeps
 // the address, by which a first single sign-on is refused.
-func dropChosenAddress(b *core.Batch, user core.ID, c AccountChange) error {
+func dropChosenAddress(b *engine.Batch, user engine.ID, c AccountChange) error {
 	was, err1 := b.Tx.Standing(user)
 	a, err2 := email.Of(b.Tx, user)
 	was.Disabled = was.Disabled && !was.Suspended
@@ -62,7 +62,7 @@ func dropChosenAddress(b *core.Batch, user core.ID, c AccountChange) error {
 		disabled = *c.Disabled
 	}
 	handedBack := !disabled && (was.Disabled || c.Password != nil)
-	if err := core.FirstError(err1, err2); err != nil || !handedBack || a.Verified == 0 || a.Source != "" {
+	if err := engine.FirstError(err1, err2); err != nil || !handedBack || a.Verified == 0 || a.Source != "" {
 		return err
 	}
 	return email.Set(b, user, email.Address{})

@@ -6,7 +6,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/formernames"
@@ -15,7 +15,7 @@ import (
 )
 
 // errSystemUser refuses other changes of that account than of its names.
-var errSystemUser = &core.Error{Code: core.CodeConflict, Message: "this account is the author of system messages: only its names can change"}
+var errSystemUser = &engine.Error{Code: engine.CodeConflict, Message: "this account is the author of system messages: only its names can change"}
 
 // NewAccount describes an account to make. Without a Password nobody can sign in to it by
 // password.
@@ -41,50 +41,50 @@ type AccountChange struct {
 
 // List lists accounts in order of ID, starting after a given one. next is the ID to
 // continue after; zero at the end.
-func List(e *core.Engine, who *core.Identity, after core.ID, limit int) (items []core.Account, next core.ID, err error) {
+func List(e *engine.Engine, who *engine.Identity, after engine.ID, limit int) (items []engine.Account, next engine.ID, err error) {
 	if err := e.Administers(who); err != nil {
-		return nil, core.ID{}, err
+		return nil, engine.ID{}, err
 	}
 	ids, err := e.Store().Users(after, limit+1)
 	if err != nil {
-		return nil, core.ID{}, err
+		return nil, engine.ID{}, err
 	}
 	ids, next = feature.PageOfIDs(ids, limit)
-	items, err = core.Each(ids, e.LoadAccount)
+	items, err = engine.Each(ids, e.LoadAccount)
 	return items, next, err
 }
 
 // Get returns one account.
-func Get(e *core.Engine, who *core.Identity, user core.ID) (core.Account, error) {
+func Get(e *engine.Engine, who *engine.Identity, user engine.ID) (engine.Account, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Account{}, err
+		return engine.Account{}, err
 	}
 	return e.LoadAccount(user)
 }
 
 // AddAccount creates an account.
-func AddAccount(ctx context.Context, e *core.Engine, who *core.Identity, n NewAccount) (core.Account, core.Receipt, error) {
+func AddAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewAccount) (engine.Account, engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Account{}, core.Receipt{}, err
+		return engine.Account{}, engine.Receipt{}, err
 	}
 	if n.Subject != "" {
 		return addSubject(ctx, e, who, n)
 	}
 	n.Username, n.DisplayName = nameAsTyped(n.Username, n.DisplayName)
-	err := core.FirstError(core.CheckUsername(n.Username), checkDisplayName(n.DisplayName))
+	err := engine.FirstError(engine.CheckUsername(n.Username), checkDisplayName(n.DisplayName))
 	if err == nil {
-		err = core.NameFree(e.Store(), n.Username) // before the expensive hash
+		err = engine.NameFree(e.Store(), n.Username) // before the expensive hash
 	}
-	p := &core.UserCreated{Username: n.Username, DisplayName: n.DisplayName, Admin: n.Admin, Bot: n.Bot}
+	p := &engine.UserCreated{Username: n.Username, DisplayName: n.DisplayName, Admin: n.Admin, Bot: n.Bot}
 	if err == nil && n.Password != "" {
 		p.Password, err = hashed(e, n.Password)
 	}
 	if err != nil {
-		return core.Account{}, core.Receipt{}, err
+		return engine.Account{}, engine.Receipt{}, err
 	}
-	var id core.ID
-	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-		if err := core.NameFree(b.Tx, n.Username); err != nil {
+	var id engine.ID
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		if err := engine.NameFree(b.Tx, n.Username); err != nil {
 			return err
 		}
 		has, err := b.Tx.HasAdmin()
@@ -93,7 +93,7 @@ func AddAccount(ctx context.Context, e *core.Engine, who *core.Identity, n NewAc
 		}
 		s := b.Stamp()
 		id = b.Id(s)
-		err = b.Append(&core.Event{Stamp: s, Kind: core.KindUserCreated, User: id, Payload: p})
+		err = b.Append(&engine.Event{Stamp: s, Kind: engine.KindUserCreated, User: id, Payload: p})
 		switch {
 		case err == nil && n.guest:
 			return guests.Welcome(b, id, who.User)
@@ -107,7 +107,7 @@ func AddAccount(ctx context.Context, e *core.Engine, who *core.Identity, n NewAc
 	return accounted(e, id, receipt, err)
 }
 
-func hashed(e *core.Engine, password string) (string, error) {
+func hashed(e *engine.Engine, password string) (string, error) {
 	if err := checkPassword(password); err != nil {
 		return "", err
 	}
@@ -115,55 +115,55 @@ func hashed(e *core.Engine, password string) (string, error) {
 }
 
 // accounted returns an account as it is after a write.
-func accounted(e *core.Engine, user core.ID, receipt core.Receipt, err error) (core.Account, core.Receipt, error) {
+func accounted(e *engine.Engine, user engine.ID, receipt engine.Receipt, err error) (engine.Account, engine.Receipt, error) {
 	if err != nil {
-		return core.Account{}, core.Receipt{}, err
+		return engine.Account{}, engine.Receipt{}, err
 	}
 	a, err := e.LoadAccount(user)
 	return a, receipt, err
 }
 
 var (
-	ErrLastAdmin = &core.Error{Code: core.CodeConflict, Message: "this is the last administrator; make another one first"}
+	ErrLastAdmin = &engine.Error{Code: engine.CodeConflict, Message: "this is the last administrator; make another one first"}
 )
 
 // ChangeAccount changes an account. Only the operator can disable the last administrator or
 // take the role away from them.
-func ChangeAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, c AccountChange) (core.Account, core.Receipt, error) {
+func ChangeAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, c AccountChange) (engine.Account, engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Account{}, core.Receipt{}, err
+		return engine.Account{}, engine.Receipt{}, err
 	}
 	if _, err := e.Store().User(user); err != nil {
-		return core.Account{}, core.Receipt{}, err
+		return engine.Account{}, engine.Receipt{}, err
 	}
 	if c.Username != nil {
-		name := core.NormalName(*c.Username)
+		name := engine.NormalName(*c.Username)
 		c.Username = &name
 	}
 	p, err := accountUpdate(e, c)
 	if err != nil {
-		return core.Account{}, core.Receipt{}, err
+		return engine.Account{}, engine.Receipt{}, err
 	}
 	defer email.Watch(ctx, e, user, passwordWay, email.WaysIn)()
-	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		if err := mayChange(b, who, user, c); err != nil {
 			return err
 		}
 		if u, err := b.Tx.User(user); err == nil && c.Username != nil && *c.Username != u.Username {
-			if err := core.FirstError(formernames.Remember(b, u), formernames.Reserve(b, u)); err != nil {
+			if err := engine.FirstError(formernames.Remember(b, u), formernames.Reserve(b, u)); err != nil {
 				return err
 			}
 		}
 		if err := dropChosenAddress(b, user, c); err != nil {
 			return err
 		}
-		if *p != (core.UserUpdated{}) {
+		if *p != (engine.UserUpdated{}) {
 			if err := updateUser(b, user, *p); err != nil {
 				return err
 			}
 		}
 		if c.Admin != nil { // a role that a person has set is no longer the provider's to withdraw
-			if err := ProviderAdmin.RemoveIn(b, core.OfUser(user), ""); err != nil {
+			if err := ProviderAdmin.RemoveIn(b, engine.OfUser(user), ""); err != nil {
 				return err
 			}
 		}
@@ -182,10 +182,10 @@ func ChangeAccount(ctx context.Context, e *core.Engine, who *core.Identity, user
 }
 
 // accountUpdate checks a change and hashes its password.
-func accountUpdate(e *core.Engine, c AccountChange) (*core.UserUpdated, error) {
-	p := &core.UserUpdated{Username: c.Username, DisplayName: c.DisplayName, Admin: c.Admin, Password: c.Password}
+func accountUpdate(e *engine.Engine, c AccountChange) (*engine.UserUpdated, error) {
+	p := &engine.UserUpdated{Username: c.Username, DisplayName: c.DisplayName, Admin: c.Admin, Password: c.Password}
 	if c.Username != nil {
-		if err := core.CheckUsername(*c.Username); err != nil {
+		if err := engine.CheckUsername(*c.Username); err != nil {
 			return nil, err
 		}
 	}
@@ -203,19 +203,19 @@ func accountUpdate(e *core.Engine, c AccountChange) (*core.UserUpdated, error) {
 }
 
 // mayChange checks, in the committer, that a change is allowed.
-func mayChange(b *core.Batch, who *core.Identity, user core.ID, c AccountChange) error {
+func mayChange(b *engine.Batch, who *engine.Identity, user engine.ID, c AccountChange) error {
 	u, err := b.Tx.User(user)
 	if err != nil {
 		return err
 	}
 	if st, err := b.Tx.Standing(user); err != nil || st.Deleted {
-		return core.FirstError(err, core.ErrDeleted)
+		return engine.FirstError(err, engine.ErrDeleted)
 	}
-	if user == core.SystemUserID && c != (AccountChange{Username: c.Username, DisplayName: c.DisplayName}) {
+	if user == engine.SystemUserID && c != (AccountChange{Username: c.Username, DisplayName: c.DisplayName}) {
 		return errSystemUser
 	}
 	if c.Username != nil && *c.Username != u.Username {
-		if err := core.NameFree(b.Tx, *c.Username); err != nil {
+		if err := engine.NameFree(b.Tx, *c.Username); err != nil {
 			return err
 		}
 	}
@@ -228,7 +228,7 @@ func mayChange(b *core.Batch, who *core.Identity, user core.ID, c AccountChange)
 // LeavesAdmin refuses an administrator's change that would leave no administrator. Two
 // nodes without contact may still remove two administrators at once; the operator can
 // repair that.
-func LeavesAdmin(b *core.Batch, who *core.Identity, user core.ID) error {
+func LeavesAdmin(b *engine.Batch, who *engine.Identity, user engine.ID) error {
 	u, err := b.Tx.User(user)
 	if err != nil || who.Operator || !u.Admin() {
 		return err
@@ -249,11 +249,11 @@ func LeavesAdmin(b *core.Batch, who *core.Identity, user core.ID) error {
 
 // findOtherAdmin returns ErrLastAdmin if a user's fellow administrators, whose number is given, are all bots:
 // nobody could sign in to the administration area.
-func findOtherAdmin(b *core.Batch, user core.ID, others int) error {
-	for after := (core.ID{}); others > 0; {
-		page, err := b.Store().Users(after, core.MaxPage)
+func findOtherAdmin(b *engine.Batch, user engine.ID, others int) error {
+	for after := (engine.ID{}); others > 0; {
+		page, err := b.Store().Users(after, engine.MaxPage)
 		if err != nil || len(page) == 0 {
-			return core.FirstError(err, ErrLastAdmin)
+			return engine.FirstError(err, ErrLastAdmin)
 		}
 		for _, after = range page {
 			u, err := b.Tx.User(after)
@@ -262,7 +262,7 @@ func findOtherAdmin(b *core.Batch, user core.ID, others int) error {
 			}
 			switch standing, failed := b.Tx.Standing(after); {
 			case err != nil || failed != nil:
-				return core.FirstError(err, failed)
+				return engine.FirstError(err, failed)
 			case standing.Disabled || standing.Deleted:
 			case u.Bot:
 				others--
@@ -280,72 +280,72 @@ const leavesAtOnce = 200
 // DeleteAccount deletes an account permanently. Its name becomes free, and its sign-ins and
 // memberships end. Its messages stay: Purge deletes them. If a deletion is interrupted,
 // repeat it.
-func DeleteAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+func DeleteAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID) (engine.Receipt, error) {
 	return deleteAccount(ctx, e, who, user, false)
 }
 
 // DeleteAccountAndMessages is DeleteAccount, and also stores a job with which the nodes of klatch
 // delete the account's messages in the background. The account may already be deleted.
-func DeleteAccountAndMessages(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+func DeleteAccountAndMessages(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID) (engine.Receipt, error) {
 	return deleteAccount(ctx, e, who, user, true)
 }
 
 // Deletion is what remains to be done after an account is deleted. Package moderation does it.
 type Deletion struct {
-	User     core.ID   `json:"user"`
-	Messages bool      `json:"messages,omitempty"` // otherwise only its memberships
-	At       core.Time `json:"at"`
+	User     engine.ID   `json:"user"`
+	Messages bool        `json:"messages,omitempty"` // otherwise only its memberships
+	At       engine.Time `json:"at"`
 }
 
 // RecordDeletion holds the jobs that finish the deletion of accounts.
 const RecordDeletion = "server.deletion"
 
 // Deletions has those jobs.
-var Deletions = core.RecordType[Deletion]{
+var Deletions = engine.RecordType[Deletion]{
 	Name: RecordDeletion, Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser},
 	Refs: lifecycle.Refs{"user": lifecycle.WeakUser},
 }
 
-func deleteAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, messages bool) (core.Receipt, error) {
+func deleteAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, messages bool) (engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return deleteAfter(ctx, e, who, user, messages, func(b *core.Batch) error { return e.AdministersIn(b.Tx, who) })
+	return deleteAfter(ctx, e, who, user, messages, func(b *engine.Batch) error { return e.AdministersIn(b.Tx, who) })
 }
 
 // DeleteOwnAccount deletes the caller's account. before adds events to the same write.
-func DeleteOwnAccount(ctx context.Context, e *core.Engine, who *core.Identity, messages bool, before func(*core.Batch) error) (core.Receipt, error) {
-	return deleteAfter(ctx, e, who, who.User, messages, func(b *core.Batch) error {
-		if err := core.FirstError(e.CheckAccountIn(b.Tx, who.User), LeavesAdmin(b, who, who.User)); err != nil {
+func DeleteOwnAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, messages bool, before func(*engine.Batch) error) (engine.Receipt, error) {
+	return deleteAfter(ctx, e, who, who.User, messages, func(b *engine.Batch) error {
+		if err := engine.FirstError(e.CheckAccountIn(b.Tx, who.User), LeavesAdmin(b, who, who.User)); err != nil {
 			return err
 		}
 		if err := before(b); err != nil || !messages {
 			return err
 		}
-		return feature.Withdraw(e, b, who.User, core.ID{})
+		return feature.Withdraw(e, b, who.User, engine.ID{})
 	})
 }
 
 // deleteAfter deletes an account if admit, which runs in the committer, succeeds.
-func deleteAfter(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, messages bool, admit func(*core.Batch) error) (core.Receipt, error) {
+func deleteAfter(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, messages bool, admit func(*engine.Batch) error) (engine.Receipt, error) {
 	if _, err := e.Store().User(user); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	if user == core.SystemUserID {
-		return core.Receipt{}, errSystemUser
+	if user == engine.SystemUserID {
+		return engine.Receipt{}, errSystemUser
 	}
-	rooms, err := e.Store().RoomsOf(user, core.ID{}, 1)
+	rooms, err := e.Store().RoomsOf(user, engine.ID{}, 1)
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	receipt, err := e.Write(ctx, func(b *core.Batch) error {
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error {
 		if err := admit(b); err != nil {
 			return err
 		}
 		st, err := b.Tx.Standing(user)
 		if err == nil && !st.Deleted {
 			if err = LeavesAdmin(b, who, user); err == nil {
-				err = b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{Deleted: true, By: who.User}})
+				err = b.Append(&engine.Event{Kind: engine.KindAccountSet, User: user, Payload: &engine.AccountSet{Deleted: true, By: who.User}})
 			}
 			if err == nil {
 				err = eraseLink(b, user)
@@ -358,7 +358,7 @@ func deleteAfter(ctx context.Context, e *core.Engine, who *core.Identity, user c
 		if messages {
 			key += "/messages" // so that another node's job without them cannot replace it
 		}
-		return Deletions.SetIn(b, core.OfServer, key, Deletion{user, messages, core.Time(e.Now().UnixMilli())})
+		return Deletions.SetIn(b, engine.OfServer, key, Deletion{user, messages, engine.Time(e.Now().UnixMilli())})
 	})
 	for more := true; err == nil && more; {
 		receipt, more, err = LeaveSome(ctx, e, who, user, receipt)
@@ -367,14 +367,14 @@ func deleteAfter(ctx context.Context, e *core.Engine, who *core.Identity, user c
 }
 
 // LeaveSome ends some of a user's memberships. more reports that there may be others.
-func LeaveSome(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, before core.Receipt) (_ core.Receipt, more bool, err error) {
-	ms, err := e.Store().RoomsOf(user, core.ID{}, leavesAtOnce)
+func LeaveSome(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, before engine.Receipt) (_ engine.Receipt, more bool, err error) {
+	ms, err := e.Store().RoomsOf(user, engine.ID{}, leavesAtOnce)
 	if err != nil || len(ms) == 0 {
 		return before, false, err
 	}
-	receipt, err := e.WriteSized(ctx, len(ms)*core.WriteOverhead, func(b *core.Batch) error {
+	receipt, err := e.WriteSized(ctx, len(ms)*engine.WriteOverhead, func(b *engine.Batch) error {
 		for _, m := range ms {
-			if err := b.Append(&core.Event{Kind: core.KindMemberSet, Room: m.Room, User: user, Payload: &core.MemberSet{By: who.User}}); err != nil {
+			if err := b.Append(&engine.Event{Kind: engine.KindMemberSet, Room: m.Room, User: user, Payload: &engine.MemberSet{By: who.User}}); err != nil {
 				return err
 			}
 		}
@@ -387,7 +387,7 @@ func LeaveSome(ctx context.Context, e *core.Engine, who *core.Identity, user cor
 }
 
 // AccountsNamed finds accounts by name, as FindPeople does, and disabled ones too.
-func AccountsNamed(e *core.Engine, who *core.Identity, text string, limit int) ([]core.Account, error) {
+func AccountsNamed(e *engine.Engine, who *engine.Identity, text string, limit int) ([]engine.Account, error) {
 	if err := e.Administers(who); err != nil {
 		return nil, err
 	}
@@ -395,5 +395,5 @@ func AccountsNamed(e *core.Engine, who *core.Identity, text string, limit int) (
 	if err != nil {
 		return nil, err
 	}
-	return core.Each(ids, e.LoadAccount)
+	return engine.Each(ids, e.LoadAccount)
 }

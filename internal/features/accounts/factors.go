@@ -3,14 +3,14 @@ package accounts
 import (
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // This file has what sign-ins must know about second factors. Package twofactor has the design.
 
 // Factors are a user's second factors.
-var Factors = core.RecordType[struct{}]{Name: "factor", Owner: lifecycle.User, Limit: 10, Secret: true, Refs: lifecycle.Refs{"id": lifecycle.Other}}
+var Factors = engine.RecordType[struct{}]{Name: "factor", Owner: lifecycle.User, Limit: 10, Secret: true, Refs: lifecycle.Refs{"id": lifecycle.Other}}
 
 // The values of FactorRequirement.
 const (
@@ -20,17 +20,17 @@ const (
 )
 
 // FactorRequirement is the server's record of who must have a second factor.
-var FactorRequirement = core.RecordType[string]{Name: "server.factor-requirement", Owner: lifecycle.Server}
+var FactorRequirement = engine.RecordType[string]{Name: "server.factor-requirement", Owner: lifecycle.Server}
 
 // HasFactor reports whether a user has a second factor.
-func HasFactor(in core.Reader, user core.ID) (bool, error) {
-	list, err := Factors.List(in, core.OfUser(user))
+func HasFactor(in engine.Reader, user engine.ID) (bool, error) {
+	list, err := Factors.List(in, engine.OfUser(user))
 	return len(list) > 0, err
 }
 
 // FactorRequired reports whether the server requires a second factor of a user who signs in.
-func FactorRequired(in core.Reader, user core.ID) (bool, error) {
-	of, _, err := FactorRequirement.Get(in, core.OfServer, "")
+func FactorRequired(in engine.Reader, user engine.ID) (bool, error) {
+	of, _, err := FactorRequirement.Get(in, engine.OfServer, "")
 	if err != nil || of != RequiredOfAdmins {
 		return of == RequiredOfEveryone, err
 	}
@@ -40,25 +40,25 @@ func FactorRequired(in core.Reader, user core.ID) (bool, error) {
 
 // FactorDue reports whether the caller's session began before a second factor was required of them, and
 // they have added none.
-func FactorDue(e *core.Engine, who *core.Identity) (bool, error) {
+func FactorDue(e *engine.Engine, who *engine.Identity) (bool, error) {
 	if required, err := FactorRequired(e.Store(), who.User); err != nil || !required || RequireOwnSession(e, who) != nil {
-		return false, core.IgnoreNotFound(err)
+		return false, engine.IgnoreNotFound(err)
 	}
 	has, err := HasFactor(e.Store(), who.User)
 	return !has, err
 }
 
 // lacksFactor reports whether an account could have a second factor and has none, or cannot be read.
-func lacksFactor(e *core.Engine, a core.Account) bool {
-	if a.Bot || a.Disabled || a.Deleted || a.ID == core.SystemUserID {
+func lacksFactor(e *engine.Engine, a engine.Account) bool {
+	if a.Bot || a.Disabled || a.Deleted || a.ID == engine.SystemUserID {
 		return false
 	}
 	has, _ := HasFactor(e.Store(), a.ID)
-	_, external, _ := core.AccountSubjects.GetOf(e.Store(), a.ID, "")
+	_, external, _ := engine.AccountSubjects.GetOf(e.Store(), a.ID, "")
 	return !has && !external
 }
 
-func needsSecondStep(in core.Reader, user core.ID) (bool, error) {
+func needsSecondStep(in engine.Reader, user engine.ID) (bool, error) {
 	if has, err := HasFactor(in, user); has || err != nil {
 		return true, err
 	}
@@ -66,13 +66,13 @@ func needsSecondStep(in core.Reader, user core.ID) (bool, error) {
 }
 
 // ErrFactorMissing refuses a person who must have a second factor and has none.
-var ErrFactorMissing = &core.Error{Code: core.CodeForbidden, Message: "you need a second factor for this: add one in Settings, under Account",
-	Fields: []core.FieldError{{Field: "second_factor", Code: "factor_missing"}}}
+var ErrFactorMissing = &engine.Error{Code: engine.CodeForbidden, Message: "you need a second factor for this: add one in Settings, under Account",
+	Fields: []engine.FieldError{{Field: "second_factor", Code: "factor_missing"}}}
 
-// WithholdsAdmin implements core.AdminCondition. An administrator whose session began before a second factor
+// WithholdsAdmin implements engine.AdminCondition. An administrator whose session began before a second factor
 // was required of them counts as a member until they add one. Bots and the tokens of another backend have
 // no second step, and keep the role.
-func WithholdsAdmin(e *core.Engine, user core.ID, who *core.Identity) error {
+func WithholdsAdmin(e *engine.Engine, user engine.ID, who *engine.Identity) error {
 	if who != nil && who.Token.IsZero() {
 		return nil
 	}
@@ -88,24 +88,24 @@ type factorLack struct {
 	local   bool // they sign in here, and not at another backend
 }
 
-var factorLacks = core.Derived[factorLack]{Build: func(e *core.Engine, user core.ID, marks *core.Marks) (none factorLack, _ error) {
+var factorLacks = engine.Derived[factorLack]{Build: func(e *engine.Engine, user engine.ID, marks *engine.Marks) (none factorLack, _ error) {
 	store := e.Store()
-	marks.Add(e, core.About(core.AboutUser, user, core.ID{}))
+	marks.Add(e, engine.About(engine.AboutUser, user, engine.ID{}))
 	if u, err := store.User(user); err != nil || !u.Admin() || u.Bot {
-		return none, core.IgnoreNotFound(err)
+		return none, engine.IgnoreNotFound(err)
 	}
 	marks.Add(e, FactorRequirement.Subject(e))
 	if required, err := FactorRequired(store, user); err != nil || !required {
 		return none, err
 	}
-	marks.Add(e, core.About(core.AboutRecords, user, core.ID{}))
+	marks.Add(e, engine.About(engine.AboutRecords, user, engine.ID{}))
 	if has, err := HasFactor(store, user); err != nil || has {
 		return none, err
 	}
 	password, _, err1 := store.Credentials(user)
 	_, linked, err2 := ProviderLinks.GetOf(store, user, "")
-	_, external, err3 := core.AccountSubjects.GetOf(store, user, "") // early releases did not write it
-	return factorLack{missing: true, local: !external && (password != "" || linked)}, core.FirstError(err1, err2, err3)
+	_, external, err3 := engine.AccountSubjects.GetOf(store, user, "") // early releases did not write it
+	return factorLack{missing: true, local: !external && (password != "" || linked)}, engine.FirstError(err1, err2, err3)
 }}
 
 // guardPrefix precedes the password hash of a user with a second factor. Releases that would not ask for
@@ -113,7 +113,7 @@ var factorLacks = core.Derived[factorLack]{Build: func(e *core.Engine, user core
 const guardPrefix = "$second-factor"
 
 // guarded returns a password hash in the form that a user's account stores.
-func guarded(in core.Reader, user core.ID, phc string) (*string, error) {
+func guarded(in engine.Reader, user engine.ID, phc string) (*string, error) {
 	has, err := HasFactor(in, user)
 	if phc = strings.TrimPrefix(phc, guardPrefix); has && phc != "" {
 		phc = guardPrefix + phc
@@ -122,16 +122,16 @@ func guarded(in core.Reader, user core.ID, phc string) (*string, error) {
 }
 
 // updateUser appends a change of an account. Every new password of an existing account passes here.
-func updateUser(b *core.Batch, user core.ID, p core.UserUpdated) (err error) {
+func updateUser(b *engine.Batch, user engine.ID, p engine.UserUpdated) (err error) {
 	if p.Password != nil {
 		if p.Password, err = guarded(b.Tx, user, *p.Password); err != nil {
 			return err
 		}
 	}
-	return b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &p})
+	return b.Append(&engine.Event{Kind: engine.KindUserUpdated, User: user, Payload: &p})
 }
 
 // PasswordMatches checks a password against a stored hash.
-func PasswordMatches(e *core.Engine, password, phc string) bool {
+func PasswordMatches(e *engine.Engine, password, phc string) bool {
 	return len(password) <= maxPasswordLen && e.Passwords().Check(password, strings.TrimPrefix(phc, guardPrefix))
 }

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A file token lets its holder read one file as the user who asked for it. It is for URLs, because
@@ -20,27 +20,27 @@ import (
 // Signed URLs inside messages were the alternative. But a message is encoded once for all its
 // readers and cached, while a signature is for one user and expires.
 
-var errFileToken = &core.Error{Code: core.CodeUnauthorized, Message: "the signed URL has expired, has been changed, or its session has ended: request a new one"}
+var errFileToken = &engine.Error{Code: engine.CodeUnauthorized, Message: "the signed URL has expired, has been changed, or its session has ended: request a new one"}
 
 // FileTokens are tokens for several files.
 type FileTokens struct {
 	Tokens  []string // in the order of the files
-	Expires core.Time
-	After   core.Position // what another node needs to know the files and their reader; zero without a cluster
+	Expires engine.Time
+	After   engine.Position // what another node needs to know the files and their reader; zero without a cluster
 }
 
 // SignFiles returns a token for each file, named in any way that is unique. The tokens last at most
 // lifetime, and no longer than the caller's own token.
-func SignFiles(e *core.Engine, who *core.Identity, files []string, lifetime time.Duration) FileTokens {
+func SignFiles(e *engine.Engine, who *engine.Identity, files []string, lifetime time.Duration) FileTokens {
 	// Rounding makes a repeated call return the same tokens, so that browsers can use their cache.
 	expires := e.Now().Add(lifetime).Truncate(lifetime / 10)
 	if !who.Expires.IsZero() && who.Expires.Before(expires) {
 		expires = who.Expires
 	}
-	signed := FileTokens{Tokens: make([]string, len(files)), Expires: core.Time(expires.UnixMilli())}
-	claims := core.Claims{ID: who.Token, Use: core.UseFile, User: who.User, Expires: expires.UTC(), Scope: core.ScopeOf(who)}
+	signed := FileTokens{Tokens: make([]string, len(files)), Expires: engine.Time(expires.UnixMilli())}
+	claims := engine.Claims{ID: who.Token, Use: engine.UseFile, User: who.User, Expires: expires.UTC(), Scope: engine.ScopeOf(who)}
 	if who.Token.IsZero() { // valid until the user's sessions are next ended, and the same for each of their JWTs
-		ended, _, _ := core.SessionEnds.GetOf(e.Store(), who.User, "") // after an error the tokens may be refused
+		ended, _, _ := engine.SessionEnds.GetOf(e.Store(), who.User, "") // after an error the tokens may be refused
 		claims.Issued = int64(ended) + 1
 	}
 	for i, file := range files {
@@ -55,12 +55,12 @@ func SignFiles(e *core.Engine, who *core.Identity, files []string, lifetime time
 
 // AuthenticateFile returns the identity for which a token of SignFiles reads a file, or an error that
 // matches ErrUnauthorized, or the user's ban. The caller must use it for that file only.
-func AuthenticateFile(ctx context.Context, e *core.Engine, token, file string) (*core.Identity, error) {
-	ctx, cancel := context.WithTimeout(ctx, core.WaitLimit)
+func AuthenticateFile(ctx context.Context, e *engine.Engine, token, file string) (*engine.Identity, error) {
+	ctx, cancel := context.WithTimeout(ctx, engine.WaitLimit)
 	defer cancel()
-	c, err := e.AwaitToken(ctx, token, core.UseFile)
+	c, err := e.AwaitToken(ctx, token, engine.UseFile)
 	if err == nil && c.File != fileClaim(file) {
-		err = core.ErrToken
+		err = engine.ErrToken
 	}
 	if err == nil {
 		err = e.CheckAccount(c.User) // holds accepts an unknown user of another backend
@@ -69,7 +69,7 @@ func AuthenticateFile(ctx context.Context, e *core.Engine, token, file string) (
 	if err == nil {
 		err = e.CheckIdentity(who)
 	}
-	if errors.Is(core.HideTokenError(err), core.ErrUnauthorized) {
+	if errors.Is(engine.HideTokenError(err), engine.ErrUnauthorized) {
 		err = errFileToken
 	}
 	if err != nil {

@@ -1,16 +1,16 @@
 package accounts
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/guests"
 )
 
 // changeStanding stores whether an account is a guest and whether it is disabled, which depend on each other.
-func changeStanding(e *core.Engine, b *core.Batch, user, by core.ID, c AccountChange) error {
+func changeStanding(e *engine.Engine, b *engine.Batch, user, by engine.ID, c AccountChange) error {
 	u, err1 := b.Tx.User(user)
 	standing, err2 := b.Tx.Standing(user)
-	was := u.Role == core.RoleGuest
+	was := u.Role == engine.RoleGuest
 	guest, disabled := was, standing.Disabled && !standing.Suspended
 	if c.guest != nil {
 		guest = *c.guest
@@ -20,7 +20,7 @@ func changeStanding(e *core.Engine, b *core.Batch, user, by core.ID, c AccountCh
 	if c.Disabled != nil {
 		disabled = *c.Disabled
 	}
-	switch err := core.FirstError(err1, err2); {
+	switch err := engine.FirstError(err1, err2); {
 	case err != nil:
 		return err
 	case guest != was || guest && !disabled && (c.Disabled != nil || c.guest != nil): // an older version may have enabled it
@@ -35,5 +35,5 @@ func changeStanding(e *core.Engine, b *core.Batch, user, by core.ID, c AccountCh
 	case c.Disabled == nil:
 		return nil
 	}
-	return b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{Disabled: c.Disabled, By: by}})
+	return b.Append(&engine.Event{Kind: engine.KindAccountSet, User: user, Payload: &engine.AccountSet{Disabled: c.Disabled, By: by}})
 }

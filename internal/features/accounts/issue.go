@@ -5,14 +5,14 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Every way to sign in calls NewSession and then Issue. For a user who has or needs a second factor,
 // these give a ticket in place of a session, and only RedeemTicket turns a ticket into a session.
 
 const (
-	useTicket core.TokenUse = "second-step"
+	useTicket engine.TokenUse = "second-step"
 
 	// TicketLifetime is how long a user has for the second step of a sign-in.
 	TicketLifetime = 10 * time.Minute
@@ -22,11 +22,11 @@ const (
 )
 
 var (
-	errSecondStep = &core.Error{Code: core.CodeForbidden, Message: "this account needs a second factor to sign in",
-		Fields: []core.FieldError{{Field: "second_factor", Code: "required"}}}
+	errSecondStep = &engine.Error{Code: engine.CodeForbidden, Message: "this account needs a second factor to sign in",
+		Fields: []engine.FieldError{{Field: "second_factor", Code: "required"}}}
 	// ErrTicket refuses a second step whose first is too old, or no longer counts.
-	ErrTicket = &core.Error{Code: core.CodeForbidden, Message: "this sign-in has expired: start again",
-		Fields: []core.FieldError{{Field: "ticket", Code: "wrong"}}}
+	ErrTicket = &engine.Error{Code: engine.CodeForbidden, Message: "this sign-in has expired: start again",
+		Fields: []engine.FieldError{{Field: "ticket", Code: "wrong"}}}
 )
 
 // SecondStepError is the result of a sign-in that continues with a second factor.
@@ -38,20 +38,20 @@ func (e *SecondStepError) Error() string { return errSecondStep.Error() }
 func (e *SecondStepError) Unwrap() error { return errSecondStep }
 
 // NewSession returns the claims of a new session token, or of a ticket for the second step.
-func NewSession(e *core.Engine, in core.Reader, user, token core.ID) (core.Claims, error) {
+func NewSession(e *engine.Engine, in engine.Reader, user, token engine.ID) (engine.Claims, error) {
 	if needed, err := needsSecondStep(in, user); needed || err != nil {
-		return core.Claims{ID: token, Use: useTicket, User: user, Expires: e.Now().Add(TicketLifetime).UTC()}, err
+		return engine.Claims{ID: token, Use: useTicket, User: user, Expires: e.Now().Add(TicketLifetime).UTC()}, err
 	}
 	return uncheckedSession(e, user, token), nil
 }
 
 // uncheckedSession is NewSession without the second step. TestSessionsHaveOneSource lists its callers.
-func uncheckedSession(e *core.Engine, user, token core.ID) core.Claims {
-	return core.Claims{ID: token, Use: core.UseSession, User: user, Expires: e.Now().Add(e.Config().TokenLifetime).UTC()}
+func uncheckedSession(e *engine.Engine, user, token engine.ID) engine.Claims {
+	return engine.Claims{ID: token, Use: engine.UseSession, User: user, Expires: e.Now().Add(e.Config().TokenLifetime).UTC()}
 }
 
 // Issue signs the claims of NewSession. It returns a ticket as a *SecondStepError.
-func Issue(e *core.Engine, session core.Claims) (string, error) {
+func Issue(e *engine.Engine, session engine.Claims) (string, error) {
 	session.At = e.Store().Position().Seq(e.Signer().Origin)
 	token := e.SignToken(session)
 	if session.Use == useTicket {
@@ -62,7 +62,7 @@ func Issue(e *core.Engine, session core.Claims) (string, error) {
 
 // OpenTicket returns the user who has passed the first step of a sign-in. The identity grants nothing
 // but the second step.
-func OpenTicket(ctx context.Context, e *core.Engine, ticket string) (*core.Identity, error) {
+func OpenTicket(ctx context.Context, e *engine.Engine, ticket string) (*engine.Identity, error) {
 	c, err := e.AwaitToken(ctx, ticket, useTicket)
 	if err == nil {
 		err = e.AwaitUser(ctx, c)
@@ -70,7 +70,7 @@ func OpenTicket(ctx context.Context, e *core.Engine, ticket string) (*core.Ident
 	if err == nil {
 		err = e.CheckIdentity(c.Identity())
 	}
-	if errors.Is(core.HideTokenError(err), core.ErrUnauthorized) {
+	if errors.Is(engine.HideTokenError(err), engine.ErrUnauthorized) {
 		err = ErrTicket
 	}
 	if err != nil {
@@ -81,25 +81,25 @@ func OpenTicket(ctx context.Context, e *core.Engine, ticket string) (*core.Ident
 
 // RedeemTicket exchanges a ticket for a session. The caller has checked the second factor. If that is the
 // user's first, all their other tokens end.
-func RedeemTicket(ctx context.Context, e *core.Engine, ticket *core.Identity, agent string, first bool) (string, core.Receipt, error) {
+func RedeemTicket(ctx context.Context, e *engine.Engine, ticket *engine.Identity, agent string, first bool) (string, engine.Receipt, error) {
 	return exchange(ctx, e, ticket, agent, first, e.Now().Add(e.Config().TokenLifetime))
 }
 
 // RenewSession ends all tokens of the caller, who has given fresh proof, and returns one for the rest of
 // their session.
-func RenewSession(ctx context.Context, e *core.Engine, who *core.Identity, agent string) (string, core.Receipt, error) {
+func RenewSession(ctx context.Context, e *engine.Engine, who *engine.Identity, agent string) (string, engine.Receipt, error) {
 	return exchange(ctx, e, who, agent, true, who.Expires)
 }
 
 // exchange ends a token, and issues a session in its place. With alone, the user's other tokens end too. They
 // also end if the password lacks its guard, because an earlier release may then have issued them.
-func exchange(ctx context.Context, e *core.Engine, who *core.Identity, agent string, alone bool, expires time.Time) (token string, r core.Receipt, err error) {
-	var session core.Claims
-	r, err = e.Write(ctx, func(b *core.Batch) error {
+func exchange(ctx context.Context, e *engine.Engine, who *engine.Identity, agent string, alone bool, expires time.Time) (token string, r engine.Receipt, err error) {
+	var session engine.Claims
+	r, err = e.Write(ctx, func(b *engine.Batch) error {
 		phc, changed, err1 := b.Tx.Credentials(who.User)
 		wanted, err2 := guarded(b.Tx, who.User, phc)
 		revoked, err3 := b.Tx.TokenRevoked(who.Token)
-		err := core.FirstError(err1, err2, err3, e.CheckAccountIn(b.Tx, who.User))
+		err := engine.FirstError(err1, err2, err3, e.CheckAccountIn(b.Tx, who.User))
 		switch {
 		case err != nil:
 		case revoked || who.Token.Compare(changed) < 0:
@@ -107,7 +107,7 @@ func exchange(ctx context.Context, e *core.Engine, who *core.Identity, agent str
 		case alone || *wanted != phc:
 			err = EndTokens(b, who.User)
 		default:
-			err = Revoke(b, who.User, who.Token, core.Time(who.Expires.UnixMilli()))
+			err = Revoke(b, who.User, who.Token, engine.Time(who.Expires.UnixMilli()))
 		}
 		if err != nil {
 			return err
@@ -126,7 +126,7 @@ func exchange(ctx context.Context, e *core.Engine, who *core.Identity, agent str
 }
 
 // mayRenew checks that the caller may get a new session without a second step, as a new password gives one.
-func mayRenew(e *core.Engine, who *core.Identity) error {
+func mayRenew(e *engine.Engine, who *engine.Identity) error {
 	switch has, err := HasFactor(e.Store(), who.User); {
 	case err != nil:
 		return err

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/invites"
 )
 
-var errBackendName = &core.Error{Code: core.CodeForbidden, Message: "in app mode only the backend sets names", Fields: []core.FieldError{{Field: "display_name", Code: "forbidden"}}}
+var errBackendName = &engine.Error{Code: engine.CodeForbidden, Message: "in app mode only the backend sets names", Fields: []engine.FieldError{{Field: "display_name", Code: "forbidden"}}}
 
 // Registering is a request for an account.
 type Registering struct {
@@ -22,39 +22,39 @@ type Registering struct {
 }
 
 // Register creates an account and signs it in.
-func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, string, core.Receipt, error) {
+func Register(ctx context.Context, e *engine.Engine, r Registering) (engine.User, string, engine.Receipt, error) {
 	r.Username, r.DisplayName = nameAsTyped(r.Username, r.DisplayName)
 	invite, err := invites.Admission(ctx, e, r.Invite)
 	if ProviderRequired(e) {
 		err = errProviderOnly
 	}
 	if err == nil {
-		err = core.FirstError(core.CheckUsername(r.Username), checkPassword(r.Password),
+		err = engine.FirstError(engine.CheckUsername(r.Username), checkPassword(r.Password),
 			checkDisplayName(r.DisplayName))
 	}
 	if err == nil {
-		err = core.NameFree(e.Store(), r.Username) // before the expensive hash; the committer decides
+		err = engine.NameFree(e.Store(), r.Username) // before the expensive hash; the committer decides
 	}
 	if err != nil {
-		return core.User{}, "", core.Receipt{}, err
+		return engine.User{}, "", engine.Receipt{}, err
 	}
 	phc, err := e.Passwords().Hash(r.Password)
 	if err != nil {
-		return core.User{}, "", core.Receipt{}, err
+		return engine.User{}, "", engine.Receipt{}, err
 	}
-	var session core.Claims
-	receipt, err := e.Write(ctx, func(b *core.Batch) error {
-		if err := core.FirstError(core.NameFree(b.Tx, r.Username), groups.NameFree(b.Tx, r.Username), CheckReserved(b, r.Username, core.ID{}),
+	var session engine.Claims
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error {
+		if err := engine.FirstError(engine.NameFree(b.Tx, r.Username), groups.NameFree(b.Tx, r.Username), CheckReserved(b, r.Username, engine.ID{}),
 			invites.CheckUnused(b.Tx, invite), invites.CheckInviter(e, b.Tx, invite)); err != nil {
 			return err
 		}
 		s := b.Stamp()
 		id := b.Id(s)
-		p := &core.UserCreated{Username: r.Username, DisplayName: r.DisplayName, Password: phc, Admin: invite.Admin}
+		p := &engine.UserCreated{Username: r.Username, DisplayName: r.DisplayName, Password: phc, Admin: invite.Admin}
 		if invite.Uses < 2 {
 			p.Invite = invite.ID
 		}
-		err := b.Append(&core.Event{Stamp: s, Kind: core.KindUserCreated, User: id, Payload: p})
+		err := b.Append(&engine.Event{Stamp: s, Kind: engine.KindUserCreated, User: id, Payload: p})
 		if err == nil && invite.Uses > 1 {
 			err = invites.TakeInvite(b, id, invite.ID)
 		}
@@ -72,52 +72,52 @@ func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, st
 		return AddSignIn(e, b, &session, r.Agent)
 	})
 	if err != nil {
-		return core.User{}, "", core.Receipt{}, err
+		return engine.User{}, "", engine.Receipt{}, err
 	}
 	u, err := e.Store().User(session.User)
 	token, secondStep := Issue(e, session)
-	return u, token, receipt, core.FirstError(err, secondStep)
+	return u, token, receipt, engine.FirstError(err, secondStep)
 }
 
 // errPassword is also the answer for a disabled account.
-var errPassword = &core.Error{Code: core.CodeUnauthorized, Message: "the username or the password is wrong"}
+var errPassword = &engine.Error{Code: engine.CodeUnauthorized, Message: "the username or the password is wrong"}
 
 // Login checks a password and signs the user in. agent is the program that signs in (see
 // SignIn). The error does not reveal whether the user exists.
-func Login(ctx context.Context, e *core.Engine, username, password, agent string) (core.User, string, error) {
+func Login(ctx context.Context, e *engine.Engine, username, password, agent string) (engine.User, string, error) {
 	if ProviderRequired(e) {
-		return core.User{}, "", errProviderOnly
+		return engine.User{}, "", errProviderOnly
 	}
 	token := e.TokenID() // made before the password is checked, so that a later change of the password ends the token
-	id, err := e.Store().UserNamed(core.NormalName(username))
-	if err != nil && !errors.Is(err, core.ErrNotFound) {
-		return core.User{}, "", err
+	id, err := e.Store().UserNamed(engine.NormalName(username))
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		return engine.User{}, "", err
 	}
 	phc := ""
 	if err == nil {
 		if phc, _, err = e.Store().Credentials(id); err != nil {
-			return core.User{}, "", err
+			return engine.User{}, "", err
 		}
 	}
 	if !PasswordMatches(e, password, phc) {
-		return core.User{}, "", errPassword
+		return engine.User{}, "", errPassword
 	}
-	if err := core.FirstError(checkProvider(e.Store(), id), e.CheckAccount(id)); err != nil {
-		if errors.Is(err, core.ErrUnauthorized) {
+	if err := engine.FirstError(checkProvider(e.Store(), id), e.CheckAccount(id)); err != nil {
+		if errors.Is(err, engine.ErrUnauthorized) {
 			err = errPassword
 		}
-		return core.User{}, "", err
+		return engine.User{}, "", err
 	}
 	u, err := e.Store().User(id)
 	if err != nil {
-		return core.User{}, "", err
+		return engine.User{}, "", err
 	}
 	session, err := NewSession(e, e.Store(), id, token)
 	if err == nil {
 		err = recordSignIn(ctx, e, &session, agent)
 	}
 	if err != nil {
-		return core.User{}, "", err
+		return engine.User{}, "", err
 	}
 	signed, err := Issue(e, session)
 	return u, signed, err
@@ -125,13 +125,13 @@ func Login(ctx context.Context, e *core.Engine, username, password, agent string
 
 // Logout revokes the identity's token on every node. Tokens of another backend cannot be
 // revoked here.
-func Logout(ctx context.Context, e *core.Engine, who *core.Identity) (core.Receipt, error) {
+func Logout(ctx context.Context, e *engine.Engine, who *engine.Identity) (engine.Receipt, error) {
 	if who.Token.IsZero() {
-		return core.Receipt{}, &core.Error{Code: core.CodeForbidden, Message: "you are signed in through another app: sign out there",
-			Fields: []core.FieldError{{Field: "token", Code: "wrong"}}}
+		return engine.Receipt{}, &engine.Error{Code: engine.CodeForbidden, Message: "you are signed in through another app: sign out there",
+			Fields: []engine.FieldError{{Field: "token", Code: "wrong"}}}
 	}
-	return e.Write(ctx, func(b *core.Batch) error {
-		return Revoke(b, who.User, who.Token, core.Time(who.Expires.UnixMilli()))
+	return e.Write(ctx, func(b *engine.Batch) error {
+		return Revoke(b, who.User, who.Token, engine.Time(who.Expires.UnixMilli()))
 	})
 }
 
@@ -145,18 +145,18 @@ type ProfileChange struct {
 
 // UpdateMe changes the caller's own account. After a change of the password, the returned
 // token is the only valid one.
-func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c ProfileChange) (u core.User, token string, receipt core.Receipt, err error) {
+func UpdateMe(ctx context.Context, e *engine.Engine, who *engine.Identity, c ProfileChange) (u engine.User, token string, receipt engine.Receipt, err error) {
 	if c.DisplayName == nil && c.Password == nil {
 		if receipt, err = e.Settled(ctx); err == nil {
 			u, err = e.Store().User(who.User)
 		}
 		return u, "", receipt, err
 	}
-	p := &core.UserUpdated{DisplayName: c.DisplayName}
-	var checked core.ID
-	var session core.Claims
+	p := &engine.UserUpdated{DisplayName: c.DisplayName}
+	var checked engine.ID
+	var session engine.Claims
 	if c.DisplayName != nil {
-		err = core.FirstError(checkDisplayName(*c.DisplayName), CheckRule(e.Store(), who.User, RuleChooseName))
+		err = engine.FirstError(checkDisplayName(*c.DisplayName), CheckRule(e.Store(), who.User, RuleChooseName))
 		if e.AppMode() && e.Restricted(who) {
 			err = errBackendName
 		}
@@ -166,9 +166,9 @@ func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c Profile
 		p.Password, checked, err = newPassword(e, who, c)
 	}
 	if err != nil {
-		return core.User{}, "", core.Receipt{}, err
+		return engine.User{}, "", engine.Receipt{}, err
 	}
-	receipt, err = e.Write(ctx, func(b *core.Batch) error {
+	receipt, err = e.Write(ctx, func(b *engine.Batch) error {
 		if p.Password != nil {
 			if err := PasswordIs(b, who.User, checked); err != nil {
 				return err
@@ -192,8 +192,8 @@ func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c Profile
 
 // newPassword checks the current password and hashes the new one. checked is the version of
 // the current one.
-func newPassword(e *core.Engine, who *core.Identity, c ProfileChange) (hash *string, checked core.ID, err error) {
-	if err := core.FirstError(checkPassword(*c.Password), mayRenew(e, who)); err != nil {
+func newPassword(e *engine.Engine, who *engine.Identity, c ProfileChange) (hash *string, checked engine.ID, err error) {
+	if err := engine.FirstError(checkPassword(*c.Password), mayRenew(e, who)); err != nil {
 		return nil, checked, err
 	}
 	phc, checked, err := e.Store().Credentials(who.User)
@@ -208,10 +208,10 @@ func newPassword(e *core.Engine, who *core.Identity, c ProfileChange) (hash *str
 }
 
 // ErrCurrentPassword refuses a change that needs the caller's password.
-var ErrCurrentPassword = &core.Error{Code: core.CodeForbidden, Message: "the current password is wrong", Fields: []core.FieldError{{Field: "current_password", Code: "wrong"}}}
+var ErrCurrentPassword = &engine.Error{Code: engine.CodeForbidden, Message: "the current password is wrong", Fields: []engine.FieldError{{Field: "current_password", Code: "wrong"}}}
 
 // PasswordIs returns an error if the password has changed since it was checked.
-func PasswordIs(b *core.Batch, user, checked core.ID) error {
+func PasswordIs(b *engine.Batch, user, checked engine.ID) error {
 	_, changed, err := b.Tx.Credentials(user)
 	if err == nil && changed != checked {
 		err = ErrCurrentPassword

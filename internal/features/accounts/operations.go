@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/formernames"
 	"github.com/klatch-chat/klatch/internal/features/scopes"
@@ -71,7 +71,7 @@ var sortedParam = feature.Parameter{Name: "sorted", Key: "accounts_sorted", Sche
 	Description: "Sort by display name instead of id, with deleted accounts last. A search keeps its own order. With over 1,000 accounts, new ones and new names may take a second for each 10,000 to find their place"}
 
 // accountList is a page of accounts.
-type accountList feature.List[core.Account]
+type accountList feature.List[engine.Account]
 
 func listAccounts(_ context.Context, c *feature.Call, _ feature.None) (accountList, error) {
 	f := feature.ListFilter{Search: c.Query.Get("search"), Kind: c.Query.Get("kind")}
@@ -86,20 +86,20 @@ func listAccounts(_ context.Context, c *feature.Call, _ feature.None) (accountLi
 	if sorted && f.Search == "" {
 		return listSorted(c, f.Kind)
 	}
-	return feature.Page(c, func(after core.ID, n int) ([]core.Account, core.ID, error) {
+	return feature.Page(c, func(after engine.ID, n int) ([]engine.Account, engine.ID, error) {
 		return FilterAccounts(c.Engine, c.Who, f, after, n)
 	})
 }
 
 // Rows implements feature.Table.
 func (l *accountList) Rows() [][]string {
-	return feature.Rows("ID,USERNAME,ROLE,STATE,CREATED,LAST SIGN-IN,DISPLAY NAME", l.Items, func(a core.Account) []string {
+	return feature.Rows("ID,USERNAME,ROLE,STATE,CREATED,LAST SIGN-IN,DISPLAY NAME", l.Items, func(a engine.Account) []string {
 		role, state := describe(a)
 		return []string{a.ID.String(), a.Username, role, state, feature.TimeText(a.CreatedAt), feature.TimeText(a.LastSignIn), a.DisplayName}
 	})
 }
 
-func describe(a core.Account) (role, state string) {
+func describe(a engine.Account) (role, state string) {
 	if role, state = a.Role, "active"; a.Bot {
 		role += ", bot"
 	}
@@ -114,7 +114,7 @@ func describe(a core.Account) (role, state string) {
 }
 
 // AccountText is an account as commands print it.
-type AccountText struct{ core.Account }
+type AccountText struct{ engine.Account }
 
 // Fields implements feature.Details.
 func (a *AccountText) Fields(string) []string {
@@ -127,7 +127,7 @@ func (a *AccountText) Fields(string) []string {
 	return fields
 }
 
-func showAccount(_ context.Context, c *feature.Call, _ feature.None) (core.Account, error) {
+func showAccount(_ context.Context, c *feature.Call, _ feature.None) (engine.Account, error) {
 	return Get(c.Engine, c.Who, c.User)
 }
 
@@ -147,8 +147,8 @@ type newAccount struct {
 
 var errRole = feature.Invalid("role", "unknown", "role must be admin, user or guest")
 
-func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out core.Account, err error) {
-	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot, guest: in.Role == core.RoleGuest}
+func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out engine.Account, err error) {
+	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot, guest: in.Role == engine.RoleGuest}
 	if in.Sub != nil {
 		if n.Subject = string(*in.Sub); n.Subject == "" {
 			return out, feature.Invalid("sub", "required", "sub is empty")
@@ -170,16 +170,16 @@ type accountChange struct {
 	Disabled    *bool   `json:"disabled,omitempty"`                                    // true ends all tokens of the account permanently
 }
 
-func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out core.Account, err error) {
+func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out engine.Account, err error) {
 	change := AccountChange{Username: in.Username, DisplayName: in.DisplayName, Password: in.Password, Disabled: in.Disabled}
 	if in.Role != nil {
-		change.Admin, change.guest = new(*in.Role == "admin"), new(*in.Role == core.RoleGuest)
+		change.Admin, change.guest = new(*in.Role == "admin"), new(*in.Role == engine.RoleGuest)
 		if !*change.Admin && !*change.guest && *in.Role != "user" {
 			return out, errRole
 		}
 	}
 	if u, err := c.Engine.Store().User(c.User); err == nil && in.Username != nil {
-		ctx = core.Auditing(ctx, c.Who, core.AuditEntry{Action: "change_user", User: u.ID, Details: formernames.Details(u.Username, core.NormalName(*in.Username))})
+		ctx = engine.Auditing(ctx, c.Who, engine.AuditEntry{Action: "change_user", User: u.ID, Details: formernames.Details(u.Username, engine.NormalName(*in.Username))})
 	}
 	out, c.Receipt, err = ChangeAccount(ctx, c.Engine, c.Who, c.User, change)
 	return out, err
@@ -205,9 +205,9 @@ type newPasswordLink struct {
 // passwordLink is a token for one new password, which no later call returns. The page accepts it
 // at /#password=TOKEN.
 type passwordLink struct {
-	Token     string    `json:"token" schema:"minLength=1"`
-	ExpiresAt core.Time `json:"expires_at"`
-	SentTo    string    `json:"sent_to,omitempty"` // the e-mail address, with send
+	Token     string      `json:"token" schema:"minLength=1"`
+	ExpiresAt engine.Time `json:"expires_at"`
+	SentTo    string      `json:"sent_to,omitempty"` // the e-mail address, with send
 }
 
 func linkPassword(ctx context.Context, c *feature.Call, in newPasswordLink) (out passwordLink, err error) {
@@ -235,11 +235,11 @@ func (l *passwordLink) Fields(server string) []string {
 }
 
 // sessionList is all sessions of a user. A sign-in beyond 100 ends the oldest.
-type sessionList feature.WholeList[core.SignIn]
+type sessionList feature.WholeList[engine.SignIn]
 
 // Rows implements feature.Table.
 func (l *sessionList) Rows() [][]string {
-	return feature.Rows("ID,SINCE,EXPIRES,PROGRAM", l.Items, func(s core.SignIn) []string {
+	return feature.Rows("ID,SINCE,EXPIRES,PROGRAM", l.Items, func(s engine.SignIn) []string {
 		return []string{s.ID.String(), feature.TimeText(s.At), feature.TimeText(s.Expires), s.Agent}
 	})
 }
@@ -281,8 +281,8 @@ type newToken struct {
 
 // issuedToken is a token, which no later call returns, and its session.
 type issuedToken struct {
-	Token   string      `json:"token" schema:"minLength=1"`
-	Session core.SignIn `json:"session"`
+	Token   string        `json:"token" schema:"minLength=1"`
+	Session engine.SignIn `json:"session"`
 }
 
 func issueToken(ctx context.Context, c *feature.Call, in newToken) (out issuedToken, err error) {
@@ -290,7 +290,7 @@ func issueToken(ctx context.Context, c *feature.Call, in newToken) (out issuedTo
 	if err != nil {
 		return out, err
 	}
-	scope, err := scopes.New(c, core.TokenScope{ReadOnly: in.ReadOnly, Backend: in.Backend}, in.Rooms)
+	scope, err := scopes.New(c, engine.TokenScope{ReadOnly: in.ReadOnly, Backend: in.Backend}, in.Rooms)
 	if err == nil {
 		out.Token, out.Session, c.Receipt, err = issueScoped(ctx, c.Engine, c.Who, c.User, BotToken{Label: in.Label, Lifetime: lifetime, Rate: in.Rate}, scope)
 	}

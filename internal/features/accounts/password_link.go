@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
@@ -19,26 +19,26 @@ const (
 )
 
 var (
-	errLink      = &core.Error{Code: core.CodeForbidden, Message: "the link is not valid or has expired: ask an administrator for a new one"}
-	errLinkSpent = &core.Error{Code: core.CodeForbidden, Message: "the link has been used, or the password has been changed since"}
-	errBot       = &core.Error{Code: core.CodeConflict, Message: "a bot has no password"}
-	errDisabled  = &core.Error{Code: core.CodeConflict, Message: "the account is disabled"}
+	errLink      = &engine.Error{Code: engine.CodeForbidden, Message: "the link is not valid or has expired: ask an administrator for a new one"}
+	errLinkSpent = &engine.Error{Code: engine.CodeForbidden, Message: "the link has been used, or the password has been changed since"}
+	errBot       = &engine.Error{Code: engine.CodeConflict, Message: "a bot has no password"}
+	errDisabled  = &engine.Error{Code: engine.CodeConflict, Message: "the account is disabled"}
 )
 
 // PasswordLink returns a token with which the user of an account may set a new password, once. A
 // lifetime of zero means a day. The old password stays valid until then.
-func PasswordLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration) (token string, expires core.Time, err error) {
+func PasswordLink(e *engine.Engine, who *engine.Identity, user engine.ID, lifetime time.Duration) (token string, expires engine.Time, err error) {
 	return signLink(e, who, user, lifetime, "")
 }
 
 // signLink is PasswordLink, with the hash of the address to which the link is sent, if any.
-func signLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration, address string) (token string, expires core.Time, err error) {
+func signLink(e *engine.Engine, who *engine.Identity, user engine.ID, lifetime time.Duration, address string) (token string, expires engine.Time, err error) {
 	a, err := Get(e, who, user)
 	lifetime = cmp.Or(lifetime, linkLifetime)
 	switch {
 	case err != nil:
 	case a.Deleted:
-		err = core.ErrDeleted
+		err = engine.ErrDeleted
 	case a.Suspended:
 		err = errSuspended
 	case a.Disabled:
@@ -46,26 +46,26 @@ func signLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Du
 	case a.Bot:
 		err = errBot
 	case lifetime < 0 || lifetime > maxLinkLifetime:
-		err = core.InvalidField("expires_in_s", "malformed", "a link for a new password can be valid for at most 30 days")
+		err = engine.InvalidField("expires_in_s", "malformed", "a link for a new password can be valid for at most 30 days")
 	default:
 		err = checkLinkSource(e, who.User, address)
 	}
 	if err != nil {
 		return "", 0, err
 	}
-	c := core.Claims{
-		ID: e.TokenID(), Use: core.UsePassword, User: user, By: who.User, File: address, Expires: e.Now().Add(lifetime).UTC(),
+	c := engine.Claims{
+		ID: e.TokenID(), Use: engine.UsePassword, User: user, By: who.User, File: address, Expires: e.Now().Add(lifetime).UTC(),
 		At: e.Store().Position().Seq(e.Signer().Origin),
 	}
 	if c.SecondStep, err = needsSecondStep(e.Store(), user); err != nil {
 		return "", 0, err
 	}
-	return e.SignToken(c), core.Time(c.Expires.UnixMilli()), nil
+	return e.SignToken(c), engine.Time(c.Expires.UnixMilli()), nil
 }
 
 // SetPassword sets a new password by a PasswordLink, ends all sessions of the user, and signs them
 // in. agent is the program that signs in (see SignIn).
-func SetPassword(ctx context.Context, e *core.Engine, link, password, agent string) (u core.User, token string, r core.Receipt, err error) {
+func SetPassword(ctx context.Context, e *engine.Engine, link, password, agent string) (u engine.User, token string, r engine.Receipt, err error) {
 	c, err := openLink(ctx, e, link)
 	if err == nil {
 		err = checkPassword(password)
@@ -78,15 +78,15 @@ func SetPassword(ctx context.Context, e *core.Engine, link, password, agent stri
 		return u, "", r, err
 	}
 	defer email.Watch(ctx, e, c.User, passwordWay)()
-	var session core.Claims
-	r, err = e.Write(ctx, func(b *core.Batch) (err error) {
+	var session engine.Claims
+	r, err = e.Write(ctx, func(b *engine.Batch) (err error) {
 		if err := checkLink(e, b.Tx, c); err != nil {
 			return err
 		}
 		if err := verifyLinkAddress(b, c); err != nil {
 			return err
 		}
-		if err := updateUser(b, c.User, core.UserUpdated{Password: &phc}); err != nil {
+		if err := updateUser(b, c.User, engine.UserUpdated{Password: &phc}); err != nil {
 			return err
 		}
 		if session, err = NewSession(e, b.Tx, c.User, b.Id(b.Stamp())); err != nil {
@@ -98,28 +98,28 @@ func SetPassword(ctx context.Context, e *core.Engine, link, password, agent stri
 		u, err = e.Store().User(c.User)
 	}
 	if err != nil {
-		return core.User{}, "", core.Receipt{}, err
+		return engine.User{}, "", engine.Receipt{}, err
 	}
 	token, err = Issue(e, session)
 	return u, token, r, err
 }
 
 // UserOfLink returns the user whose password a valid link sets.
-func UserOfLink(ctx context.Context, e *core.Engine, link string) (core.User, error) {
+func UserOfLink(ctx context.Context, e *engine.Engine, link string) (engine.User, error) {
 	c, err := openLink(ctx, e, link)
 	if err != nil {
-		return core.User{}, err
+		return engine.User{}, err
 	}
 	return e.Store().User(c.User)
 }
 
 // openLink returns the claims of a valid link.
-func openLink(ctx context.Context, e *core.Engine, link string) (core.Claims, error) {
-	c, err := e.AwaitToken(ctx, link, core.UsePassword)
+func openLink(ctx context.Context, e *engine.Engine, link string) (engine.Claims, error) {
+	c, err := e.AwaitToken(ctx, link, engine.UsePassword)
 	if err == nil {
 		err = e.AwaitUser(ctx, c)
 	}
-	if errors.Is(err, core.ErrToken) || errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrToken) || errors.Is(err, engine.ErrNotFound) {
 		err = errLink
 	}
 	if err == nil && c.File != "" {
@@ -133,25 +133,25 @@ func openLink(ctx context.Context, e *core.Engine, link string) (core.Claims, er
 
 // checkLink refuses a link that was used, whose account may not sign in, or whose maker is no
 // longer an administrator or has had all sessions revoked since.
-func checkLink(e *core.Engine, in interface {
-	core.AccountStates
-	core.Secrets
-	core.Reader
-}, c core.Claims) error {
-	if err := core.FirstError(checkLinkAddress(in, c), checkProvider(in, c.User), checkLinkSource(e, c.By, c.File)); err != nil {
+func checkLink(e *engine.Engine, in interface {
+	engine.AccountStates
+	engine.Secrets
+	engine.Reader
+}, c engine.Claims) error {
+	if err := engine.FirstError(checkLinkAddress(in, c), checkProvider(in, c.User), checkLinkSource(e, c.By, c.File)); err != nil {
 		return err
 	}
 	if !c.By.IsZero() {
-		if ended, _, err := core.SessionEnds.GetOf(in, c.By, ""); err != nil || c.ID.Time() <= ended {
-			return core.FirstError(err, errLink)
+		if ended, _, err := engine.SessionEnds.GetOf(in, c.By, ""); err != nil || c.ID.Time() <= ended {
+			return engine.FirstError(err, errLink)
 		}
-		if err := e.AdministersIn(in, &core.Identity{User: c.By}); errors.Is(err, core.ErrForbidden) {
+		if err := e.AdministersIn(in, &engine.Identity{User: c.By}); errors.Is(err, engine.ErrForbidden) {
 			return errLink
 		} else if err != nil {
 			return err
 		}
 	}
-	if err := e.CheckAccountIn(in, c.User); errors.Is(err, core.ErrUnauthorized) || errors.Is(err, core.ErrNotFound) {
+	if err := e.CheckAccountIn(in, c.User); errors.Is(err, engine.ErrUnauthorized) || errors.Is(err, engine.ErrNotFound) {
 		return errLink
 	} else if err != nil {
 		return err

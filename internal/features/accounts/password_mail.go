@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
@@ -12,25 +12,25 @@ import (
 // the address changes, and using it verifies the address.
 
 // linkLetter returns the mail with a password link.
-func linkLetter(e *core.Engine, who *core.Identity, user core.ID, to email.Address, kind email.Kind, lifetime time.Duration) (email.Letter, error) {
+func linkLetter(e *engine.Engine, who *engine.Identity, user engine.ID, to email.Address, kind email.Kind, lifetime time.Duration) (email.Letter, error) {
 	token, expires, err1 := signLink(e, who, user, lifetime, email.Hash(to.Address))
 	u, err2 := e.Store().User(user)
 	valid := func() bool {
-		link, err := e.AwaitToken(context.Background(), token, core.UsePassword)
+		link, err := e.AwaitToken(context.Background(), token, engine.UsePassword)
 		return err == nil && checkLink(e, e.Store(), link) == nil
 	}
-	return email.Letter{Kind: kind, Username: u.Username, Fragment: "password=" + token, Expires: expires, Wanted: valid}, core.FirstError(err1, err2)
+	return email.Letter{Kind: kind, Username: u.Username, Fragment: "password=" + token, Expires: expires, Wanted: valid}, engine.FirstError(err1, err2)
 }
 
 // mailLink sends an administrator's password link, and returns the address.
-func mailLink(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration) (string, error) {
+func mailLink(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, lifetime time.Duration) (string, error) {
 	m, err1 := email.MailerOf(e)
 	to, err2 := email.Of(e.Store(), user)
-	if err := core.FirstError(err1, err2); err != nil {
+	if err := engine.FirstError(err1, err2); err != nil {
 		return "", err
 	}
 	if to.Address == "" {
-		return "", &core.Error{Code: core.CodeConflict, Message: "the account has no e-mail address"}
+		return "", &engine.Error{Code: engine.CodeConflict, Message: "the account has no e-mail address"}
 	}
 	letter, err := linkLetter(e, who, user, to, email.AccountLink, lifetime)
 	if err != nil {
@@ -41,21 +41,21 @@ func mailLink(ctx context.Context, e *core.Engine, who *core.Identity, user core
 
 // RequestReset sends a password link to a verified address. It returns before it looks the address up.
 // An account without a password gets none: its identity provider or backend decides who signs in.
-func RequestReset(e *core.Engine, typed string) error {
+func RequestReset(e *engine.Engine, typed string) error {
 	address, err1 := email.Parse(typed)
 	m, err2 := email.MailerOf(e)
-	if err := core.FirstError(err1, err2, checkLinkSource(e, core.ID{}, typed)); err != nil {
+	if err := engine.FirstError(err1, err2, checkLinkSource(e, engine.ID{}, typed)); err != nil {
 		return err
 	}
 	m.Later(func(context.Context) error {
 		user, to, err := email.Find(e.Store(), address)
-		if err != nil || to.Verified == 0 || e.Refuses(&core.Identity{User: user}) {
+		if err != nil || to.Verified == 0 || e.Refuses(&engine.Identity{User: user}) {
 			return err
 		}
 		if phc, _, err := e.Store().Credentials(user); err != nil || phc == "" {
 			return err
 		}
-		letter, err := linkLetter(e, core.TheOperator, user, to, email.Reset, email.ResetLifetime)
+		letter, err := linkLetter(e, engine.TheOperator, user, to, email.Reset, email.ResetLifetime)
 		if err != nil {
 			return err
 		}
@@ -67,7 +67,7 @@ func RequestReset(e *core.Engine, typed string) error {
 }
 
 // checkLinkAddress refuses a link that was sent to an address which its account no longer has.
-func checkLinkAddress(in core.Reader, link core.Claims) error {
+func checkLinkAddress(in engine.Reader, link engine.Claims) error {
 	if link.File == "" {
 		return nil
 	}
@@ -78,7 +78,7 @@ func checkLinkAddress(in core.Reader, link core.Claims) error {
 	return err
 }
 
-func verifyLinkAddress(b *core.Batch, link core.Claims) error {
+func verifyLinkAddress(b *engine.Batch, link engine.Claims) error {
 	if link.File == "" {
 		return nil
 	}

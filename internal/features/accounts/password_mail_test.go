@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -19,7 +19,7 @@ func TestPasswordResetByMail(t *testing.T) {
 	x.GiveAddress(x.AddUnclaimed("dan"), "passwordless", true)
 	x.GiveAddress(x.Cyd.User, "disabled", true)
 	x.Do(x.Managing(x.Cyd.User), "adminChangeUser", `{"disabled":true}`)
-	x.Refused(x.Managing(x.Bob.User), "adminSetEmail", `{"email":"ANN@example.org"}`, core.CodeConflict)
+	x.Refused(x.Managing(x.Bob.User), "adminSetEmail", `{"email":"ANN@example.org"}`, engine.CodeConflict)
 	for _, name := range strings.Fields("nobody unverified passwordless disabled ann Ann ann ann ann") {
 		x.Must(accounts.RequestReset(x.Engine, name+"@example.org"))
 	}
@@ -40,7 +40,7 @@ func TestPasswordResetByMail(t *testing.T) {
 			t.Fatalf("the link is for %+v: %v", u, err)
 		}
 		end(link)
-		if _, _, _, err := accounts.SetPassword(t.Context(), x.Engine, link, "new password", ""); !errors.Is(err, core.ErrForbidden) {
+		if _, _, _, err := accounts.SetPassword(t.Context(), x.Engine, link, "new password", ""); !errors.Is(err, engine.ErrForbidden) {
 			t.Errorf("the link after %s: %v", why, err)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -13,20 +13,20 @@ const proofLifetime = 10 * time.Minute
 
 // confirmation is the last time that a user proved their identity within a session.
 type confirmation struct {
-	Session core.ID   `json:"session"`
-	At      core.Time `json:"at"`
+	Session engine.ID   `json:"session"`
+	At      engine.Time `json:"at"`
 }
 
-var confirmations = core.RecordType[confirmation]{Name: "user.confirmation", Owner: lifecycle.User, Refs: lifecycle.Refs{"session": lifecycle.Other}}
+var confirmations = engine.RecordType[confirmation]{Name: "user.confirmation", Owner: lifecycle.User, Refs: lifecycle.Refs{"session": lifecycle.Other}}
 
 var (
-	errStaleProof = &core.Error{Code: core.CodeForbidden, Message: "confirm your identity first: sign in again, or use POST /me/proof",
-		Fields: []core.FieldError{{Field: "proof", Code: "required"}}}
-	errNoOwnSession = &core.Error{Code: core.CodeForbidden, Message: "only a person who has signed in to this server can do this"}
+	errStaleProof = &engine.Error{Code: engine.CodeForbidden, Message: "confirm your identity first: sign in again, or use POST /me/proof",
+		Fields: []engine.FieldError{{Field: "proof", Code: "required"}}}
+	errNoOwnSession = &engine.Error{Code: engine.CodeForbidden, Message: "only a person who has signed in to this server can do this"}
 )
 
 // RequireOwnSession refuses bots, the operator, and tokens of another backend.
-func RequireOwnSession(e *core.Engine, who *core.Identity) error {
+func RequireOwnSession(e *engine.Engine, who *engine.Identity) error {
 	if who.Token.IsZero() {
 		return errNoOwnSession
 	}
@@ -41,7 +41,7 @@ func RequireOwnSession(e *core.Engine, who *core.Identity) error {
 // the session began, or after its user confirmed it with their second factor or, if they have none,
 // their password. The operation needs no input for that: the page wraps its request in withProof
 // (features/auth/proof.tsx), which asks the user and repeats it.
-func RequireFreshProof(e *core.Engine, who *core.Identity) error {
+func RequireFreshProof(e *engine.Engine, who *engine.Identity) error {
 	if err := RequireOwnSession(e, who); err != nil {
 		return err
 	}
@@ -57,8 +57,8 @@ func RequireFreshProof(e *core.Engine, who *core.Identity) error {
 }
 
 // ConfirmSession records that the caller has just proved their identity.
-func ConfirmSession(ctx context.Context, e *core.Engine, who *core.Identity) (core.Receipt, error) {
-	return e.Update(ctx, func(u *core.Update) error {
-		return confirmations.Set(u, core.OfUser(who.User), "", confirmation{who.Token, u.Now()})
+func ConfirmSession(ctx context.Context, e *engine.Engine, who *engine.Identity) (engine.Receipt, error) {
+	return e.Update(ctx, func(u *engine.Update) error {
+		return confirmations.Set(u, engine.OfUser(who.User), "", confirmation{who.Token, u.Now()})
 	})
 }

@@ -3,7 +3,7 @@ package accounts
 import (
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/formernames"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -14,11 +14,11 @@ import (
 
 // ReserveName keeps a user's present name from others. Accounts that are shown as name~xxxxx would inherit
 // it, so they get a name of their own.
-func ReserveName(e *core.Engine, b *core.Batch, u core.User) error {
+func ReserveName(e *engine.Engine, b *engine.Batch, u engine.User) error {
 	claimants, err := e.Store().UsersNamed(u.Username)
 	for _, id := range claimants {
 		if err == nil && id != u.ID {
-			err = b.Append(&core.Event{Kind: core.KindUserUpdated, User: id, Payload: &core.UserUpdated{Username: new(DistinctName(u.Username, id))}})
+			err = b.Append(&engine.Event{Kind: engine.KindUserUpdated, User: id, Payload: &engine.UserUpdated{Username: new(DistinctName(u.Username, id))}})
 		}
 	}
 	if err != nil {
@@ -28,21 +28,21 @@ func ReserveName(e *core.Engine, b *core.Batch, u core.User) error {
 }
 
 // DistinctName returns what a user is called in place of a reserved name.
-func DistinctName(name string, user core.ID) string {
+func DistinctName(name string, user engine.ID) string {
 	return name[:min(len(name), 20)] + "-" + email.Hash(user.String())[:5]
 }
 
 // ErrNameReserved looks like the error for a name that an account has.
-var ErrNameReserved = &core.Error{Code: core.CodeConflict, Message: "the username is taken", Fields: []core.FieldError{{Field: "username", Code: "taken"}}}
+var ErrNameReserved = &engine.Error{Code: engine.CodeConflict, Message: "the username is taken", Fields: []engine.FieldError{{Field: "username", Code: "taken"}}}
 
 // CheckReserved refuses a name that is reserved for another user, or that mentions a group or a room. user is
 // zero for a registration, where released versions accept "channel".
-func CheckReserved(b *core.Batch, name string, user core.ID) error {
+func CheckReserved(b *engine.Batch, name string, user engine.ID) error {
 	reserved, err := formernames.Reserved(b, name, user)
 	if err == nil {
 		err = groups.NameFree(b.Tx, name)
 	}
-	if reserved || err != nil && core.AsError(err).Code == core.CodeConflict || name == "channel" && !user.IsZero() {
+	if reserved || err != nil && engine.AsError(err).Code == engine.CodeConflict || name == "channel" && !user.IsZero() {
 		return ErrNameReserved
 	}
 	return err

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
@@ -39,7 +39,7 @@ type keptOrder struct {
 	expiry  *time.Timer
 }
 
-var keptOrders = core.Derived[*keptOrder]{Build: func(*core.Engine, core.ID, *core.Marks) (*keptOrder, error) {
+var keptOrders = engine.Derived[*keptOrder]{Build: func(*engine.Engine, engine.ID, *engine.Marks) (*keptOrder, error) {
 	k := &keptOrder{}
 	k.expiry = time.AfterFunc(orderKeptFor, func() { k.order.Store(nil) })
 	return k, nil
@@ -64,7 +64,7 @@ func listSorted(c *feature.Call, kind string) (accountList, error) {
 		return accountList{}, err
 	}
 	rest := order.keys[sort.SearchStrings(order.keys, string(after)+"\x00"):]
-	items, last, err := feature.Fitted(c.Limit, func(n int) ([]core.Account, string, error) {
+	items, last, err := feature.Fitted(c.Limit, func(n int) ([]engine.Account, string, error) {
 		return readSorted(e, rest, isListed, n)
 	})
 	if err != nil {
@@ -75,16 +75,16 @@ func listSorted(c *feature.Call, kind string) (accountList, error) {
 }
 
 // selectKind returns the test for the accounts of a kind. One scan costs less than reading each of them.
-func selectKind(e *core.Engine, kind string) (func(core.ID) bool, error) {
+func selectKind(e *engine.Engine, kind string) (func(engine.ID) bool, error) {
 	if kind == "" {
-		return func(core.ID) bool { return true }, nil
+		return func(engine.ID) bool { return true }, nil
 	}
 	keep, err := kindFilter(e, kind)
 	if err != nil {
 		return nil, err
 	}
-	selected := map[core.ID]bool{}
-	err = e.Store().ScanAccounts(core.ID{}, func(a core.Account) bool {
+	selected := map[engine.ID]bool{}
+	err = e.Store().ScanAccounts(engine.ID{}, func(a engine.Account) bool {
 		if keep(a) && !isUndone(e, a) {
 			selected[a.ID] = true
 		}
@@ -93,15 +93,15 @@ func selectKind(e *core.Engine, kind string) (func(core.ID) bool, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(id core.ID) bool { return selected[id] }, nil
+	return func(id engine.ID) bool { return selected[id] }, nil
 }
 
 // readSorted returns the first n listed accounts, and the key of the last one if more follow.
-func readSorted(e *core.Engine, keys []string, isListed func(core.ID) bool, n int) ([]core.Account, string, error) {
-	var ids []core.ID
+func readSorted(e *engine.Engine, keys []string, isListed func(engine.ID) bool, n int) ([]engine.Account, string, error) {
+	var ids []engine.ID
 	var last, next string
 	for _, key := range keys {
-		id := core.ID([]byte(key[len(key)-len(core.ID{}):]))
+		id := engine.ID([]byte(key[len(key)-len(engine.ID{}):]))
 		if !isListed(id) {
 			continue
 		}
@@ -112,15 +112,15 @@ func readSorted(e *core.Engine, keys []string, isListed func(core.ID) bool, n in
 		ids = append(ids, id)
 		last = key
 	}
-	items, err := core.Each(ids, e.LoadAccount)
+	items, err := engine.Each(ids, e.LoadAccount)
 	if err != nil {
 		return nil, "", err
 	}
 	return items, next, nil
 }
 
-func orderOf(e *core.Engine) (*accountOrder, error) {
-	k, err := keptOrders.Get(e, core.ID{})
+func orderOf(e *engine.Engine) (*accountOrder, error) {
+	k, err := keptOrders.Get(e, engine.ID{})
 	if err != nil {
 		return nil, err
 	}
@@ -138,17 +138,17 @@ func orderOf(e *core.Engine) (*accountOrder, error) {
 	return order.(*accountOrder), nil
 }
 
-func (o *accountOrder) usable(e *core.Engine) bool {
-	if o.changes == core.AccountChanges(e) {
+func (o *accountOrder) usable(e *engine.Engine) bool {
+	if o.changes == engine.AccountChanges(e) {
 		return true
 	}
 	return len(o.keys) > alwaysResorted && e.Now().Sub(o.at).Abs() < resortPause*time.Duration(len(o.keys))
 }
 
-func (k *keptOrder) resort(e *core.Engine) (*accountOrder, error) {
-	order := &accountOrder{changes: core.AccountChanges(e), at: e.Now()}
-	named := map[core.ID]bool{}
-	err := e.Store().EachName(func(id core.ID, username, displayName string) {
+func (k *keptOrder) resort(e *engine.Engine) (*accountOrder, error) {
+	order := &accountOrder{changes: engine.AccountChanges(e), at: e.Now()}
+	named := map[engine.ID]bool{}
+	err := e.Store().EachName(func(id engine.ID, username, displayName string) {
 		name := sortName(cmp.Or(displayName, username)) + "\t" + sortName(username)
 		order.keys = append(order.keys, sortKey(name, id))
 		named[id] = true
@@ -156,7 +156,7 @@ func (k *keptOrder) resort(e *core.Engine) (*accountOrder, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = e.Store().ScanAccounts(core.ID{}, func(a core.Account) bool {
+	err = e.Store().ScanAccounts(engine.ID{}, func(a engine.Account) bool {
 		if a.Deleted && !named[a.ID] && !isUndone(e, a) {
 			order.keys = append(order.keys, sortKey(deletedName, a.ID))
 		}
@@ -173,9 +173,9 @@ func (k *keptOrder) resort(e *core.Engine) (*accountOrder, error) {
 
 func sortName(name string) string { return strings.Join(nameindex.WordsOf(name), " ") }
 
-func sortKey(name string, id core.ID) string { return name + "\x00" + string(id[:]) }
+func sortKey(name string, id engine.ID) string { return name + "\x00" + string(id[:]) }
 
 func isSortKey(key string) bool {
 	_, id, _ := strings.Cut(key, "\x00")
-	return len(id) == len(core.ID{})
+	return len(id) == len(engine.ID{})
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -62,16 +62,16 @@ func TestAccountsSortedByName(t *testing.T) {
 	lists("sorted=true", "zoe cyd abe root ann (deleted)")
 
 	sorted := url.Values{"sorted": {"true"}}
-	x.Refused(feature.Call{Who: x.Cyd, Query: sorted}, "adminListUsers", "", core.CodeForbidden)
+	x.Refused(feature.Call{Who: x.Cyd, Query: sorted}, "adminListUsers", "", engine.CodeForbidden)
 	for _, after := range []string{"!", "YWJj", x.Cyd.User.String()} {
-		x.Refused(feature.Call{Who: x.Root, Query: sorted, After: after}, "adminListUsers", "", core.CodeInvalidField)
+		x.Refused(feature.Call{Who: x.Root, Query: sorted, After: after}, "adminListUsers", "", engine.CodeInvalidField)
 	}
-	x.Refused(feature.Call{Who: x.Root, Query: url.Values{"sorted": {"true"}, "kind": {"cat"}}}, "adminListUsers", "", core.CodeInvalidField)
+	x.Refused(feature.Call{Who: x.Root, Query: url.Values{"sorted": {"true"}, "kind": {"cat"}}}, "adminListUsers", "", engine.CodeInvalidField)
 }
 
 func TestSortedAccountsContinueAcrossPages(t *testing.T) {
 	x := enginetest.NewTeam(t)
-	for i := range core.MaxPage + 20 {
+	for i := range engine.MaxPage + 20 {
 		x.Do(enginetest.As(x.Root), "adminAddUser", fmt.Sprintf(`{"username":"user%03d"}`, 999-i))
 	}
 	want, _ := listAll(x, "")

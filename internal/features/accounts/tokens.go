@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/scopes"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -19,7 +19,7 @@ const (
 )
 
 // SessionsOf lists a user's sign-ins, newest first.
-func SessionsOf(e *core.Engine, who *core.Identity, user core.ID) ([]core.SignIn, error) {
+func SessionsOf(e *engine.Engine, who *engine.Identity, user engine.ID) ([]engine.SignIn, error) {
 	if err := ManagesUser(e, who, user); err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func SessionsOf(e *core.Engine, who *core.Identity, user core.ID) ([]core.SignIn
 }
 
 // ManagesUser checks that the caller is an administrator and that the user exists.
-func ManagesUser(e *core.Engine, who *core.Identity, user core.ID) error {
+func ManagesUser(e *engine.Engine, who *engine.Identity, user engine.ID) error {
 	if err := e.Administers(who); err != nil {
 		return err
 	}
@@ -44,18 +44,18 @@ func ManagesUser(e *core.Engine, who *core.Identity, user core.ID) error {
 }
 
 // RevokeSessionOf ends one of a user's sign-ins on every node.
-func RevokeSessionOf(ctx context.Context, e *core.Engine, who *core.Identity, user, token core.ID) (core.Receipt, error) {
+func RevokeSessionOf(ctx context.Context, e *engine.Engine, who *engine.Identity, user, token engine.ID) (engine.Receipt, error) {
 	if err := ManagesUser(e, who, user); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		list, err := SignIns(e, b.Tx, user)
 		if err != nil {
 			return err
 		}
-		i := slices.IndexFunc(list, func(s core.SignIn) bool { return s.ID == token })
+		i := slices.IndexFunc(list, func(s engine.SignIn) bool { return s.ID == token })
 		if i < 0 {
-			return core.ErrNotFound
+			return engine.ErrNotFound
 		}
 		return Revoke(b, user, token, list[i].Expires)
 	})
@@ -63,19 +63,19 @@ func RevokeSessionOf(ctx context.Context, e *core.Engine, who *core.Identity, us
 
 // RevokeSessionsOf ends all tokens of a user on every node, recorded or not. That includes those that
 // another backend has issued so far, if they say when.
-func RevokeSessionsOf(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+func RevokeSessionsOf(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID) (engine.Receipt, error) {
 	if err := ManagesUser(e, who, user); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		list, err := SignIns(e, b.Tx, user)
 		if err != nil {
 			return err
 		}
-		if err := core.FirstError(RevokeAll(b, user, list), EndTokens(b, user)); err != nil {
+		if err := engine.FirstError(RevokeAll(b, user, list), EndTokens(b, user)); err != nil {
 			return err
 		}
-		return core.SessionEnds.SetIn(b, core.OfUser(user), "", core.Time(e.Now().UnixMilli()))
+		return engine.SessionEnds.SetIn(b, engine.OfUser(user), "", engine.Time(e.Now().UnixMilli()))
 	})
 }
 
@@ -95,60 +95,60 @@ const (
 )
 
 // tokenRates has the rates of tokens by their IDs, for lists. Requests read the rate from the token.
-var tokenRates = core.RecordType[float64]{Name: "token.rate", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other}}
+var tokenRates = engine.RecordType[float64]{Name: "token.rate", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other}}
 
 // tokenScopes is the same for their scopes.
-var tokenScopes = core.RecordType[string]{Name: "token.scope", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other}}
+var tokenScopes = engine.RecordType[string]{Name: "token.scope", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other}}
 
 // Grants describes the sign-ins that a person has given to programs, by their IDs. Package oauth has the design.
-var Grants = core.RecordType[struct{}]{
+var Grants = engine.RecordType[struct{}]{
 	Name: "oauth.grant", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Other},
 	Refs:     lifecycle.Refs{"rooms": lifecycle.WeakRoom, "exchange.client": lifecycle.Other, "exchange.redirect": lifecycle.Other, "exchange.family": lifecycle.Other},
 	Personal: true, Withheld: []string{"exchange"},
 }
 
 // IssueToken is IssueBotToken without a rate.
-func IssueToken(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, label string, lifetime time.Duration) (token string, s core.SignIn, r core.Receipt, err error) {
+func IssueToken(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, label string, lifetime time.Duration) (token string, s engine.SignIn, r engine.Receipt, err error) {
 	return IssueBotToken(ctx, e, who, user, BotToken{Label: label, Lifetime: lifetime})
 }
 
 // IssueBotToken makes a token for a bot. A bot can have SignInLimit tokens.
-func IssueBotToken(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, t BotToken) (token string, s core.SignIn, r core.Receipt, err error) {
+func IssueBotToken(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, t BotToken) (token string, s engine.SignIn, r engine.Receipt, err error) {
 	return issueScoped(ctx, e, who, user, t, nil)
 }
 
-func issueScoped(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, t BotToken, scope *core.TokenScope) (token string, s core.SignIn, r core.Receipt, err error) {
+func issueScoped(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, t BotToken, scope *engine.TokenScope) (token string, s engine.SignIn, r engine.Receipt, err error) {
 	label, lifetime := t.Label, t.Lifetime
 	if err := ManagesUser(e, who, user); err != nil {
 		return "", s, r, err
 	}
 	lifetime = cmp.Or(lifetime, botTokenLifetime)
-	err = core.CheckText("label", label, 0, maxAgent)
+	err = engine.CheckText("label", label, 0, maxAgent)
 	if err == nil && (lifetime < 0 || lifetime > maxBotTokenLifetime) {
-		err = core.InvalidField("expires_in_s", "malformed", "a token can be valid for at most ten years")
+		err = engine.InvalidField("expires_in_s", "malformed", "a token can be valid for at most ten years")
 	}
 	if err == nil && t.Rate != 0 && !(t.Rate >= minTokenRate && t.Rate <= maxTokenRate) {
-		err = core.InvalidField("rate", "malformed", fmt.Sprintf("rate must be %v to %d requests a second", minTokenRate, maxTokenRate))
+		err = engine.InvalidField("rate", "malformed", fmt.Sprintf("rate must be %v to %d requests a second", minTokenRate, maxTokenRate))
 	}
 	if err != nil {
 		return "", s, r, err
 	}
-	var session core.Claims
-	r, err = e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	var session engine.Claims
+	r, err = e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		if err := mayHaveToken(e, b, user); err != nil {
 			return err
 		}
 		session = uncheckedSession(e, user, b.Id(b.Stamp()))
 		session.Expires, session.Rate = e.Now().Add(lifetime).UTC(), t.Rate
 		if session.Scope = scope; scope != nil {
-			if err := tokenScopes.SetIn(b, core.OfUser(user), session.ID.String(), scopes.Text(scope)); err != nil {
+			if err := tokenScopes.SetIn(b, engine.OfUser(user), session.ID.String(), scopes.Text(scope)); err != nil {
 				return err
 			}
 		}
 		if err := signedIn(b, &session, label); err != nil || t.Rate == 0 {
 			return err
 		}
-		return tokenRates.SetIn(b, core.OfUser(user), session.ID.String(), t.Rate)
+		return tokenRates.SetIn(b, engine.OfUser(user), session.ID.String(), t.Rate)
 	})
 	if err != nil {
 		return "", s, r, err
@@ -161,22 +161,22 @@ func issueScoped(ctx context.Context, e *core.Engine, who *core.Identity, user c
 }
 
 // mayHaveToken checks, in the committer, that a token may be issued.
-func mayHaveToken(e *core.Engine, b *core.Batch, user core.ID) error {
+func mayHaveToken(e *engine.Engine, b *engine.Batch, user engine.ID) error {
 	u, err := b.Tx.User(user)
 	if err == nil && !u.Bot {
-		err = &core.Error{Code: core.CodeConflict, Message: "tokens are issued to bots only; people sign in"}
-	} else if user == core.SystemUserID {
+		err = &engine.Error{Code: engine.CodeConflict, Message: "tokens are issued to bots only; people sign in"}
+	} else if user == engine.SystemUserID {
 		err = errSystemUser
 	}
 	if err != nil {
 		return err
 	}
 	if st, err := b.Tx.Standing(user); err != nil || st.Disabled || st.Deleted {
-		return core.FirstError(err, &core.Error{Code: core.CodeConflict, Message: "the account is disabled"})
+		return engine.FirstError(err, &engine.Error{Code: engine.CodeConflict, Message: "the account is disabled"})
 	}
 	list, err := SignIns(e, b.Tx, user)
 	if err == nil && len(list) >= SignInLimit {
-		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("the bot has %d tokens; revoke one first", SignInLimit)}
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("the bot has %d tokens; revoke one first", SignInLimit)}
 	}
 	return err
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // maxPasswordLen is the most bytes of a password.
@@ -16,7 +16,7 @@ const minPasswordLen = 8
 // display name, people are shown as they typed their username.
 func nameAsTyped(username, display string) (string, string) {
 	typed := strings.TrimSpace(username)
-	name := core.NormalName(typed)
+	name := engine.NormalName(typed)
 	if display == "" && typed != name {
 		display = typed
 	}
@@ -25,19 +25,19 @@ func nameAsTyped(username, display string) (string, string) {
 
 // checkDisplayName checks a name that people choose to be shown by; "" is none.
 func checkDisplayName(s string) error {
-	if s != "" && !core.IsVisible(s) {
-		return core.InvalidField("display_name", "malformed", "display name must contain a visible character")
+	if s != "" && !engine.IsVisible(s) {
+		return engine.InvalidField("display_name", "malformed", "display name must contain a visible character")
 	}
-	return core.CheckText("display_name", s, 0, core.MaxDisplayName)
+	return engine.CheckText("display_name", s, 0, engine.MaxDisplayName)
 }
 
 // checkPassword returns why a text cannot be a new password, or nil.
 func checkPassword(s string) error {
 	switch {
 	case len(s) < minPasswordLen:
-		return core.InvalidField("password", "too_short", fmt.Sprintf("a password needs at least %d characters", minPasswordLen))
+		return engine.InvalidField("password", "too_short", fmt.Sprintf("a password needs at least %d characters", minPasswordLen))
 	case len(s) > maxPasswordLen:
-		return core.InvalidField("password", "too_long", fmt.Sprintf("a password may have at most %d bytes", maxPasswordLen))
+		return engine.InvalidField("password", "too_long", fmt.Sprintf("a password may have at most %d bytes", maxPasswordLen))
 	}
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -21,8 +21,8 @@ var presenceParams = []feature.Parameter{{
 
 // UserPresence is the status of a user on all nodes.
 type UserPresence struct {
-	User   string      `json:"user"`   // as the request named them
-	Status core.Status `json:"status"` // offline also for a user without an account
+	User   string        `json:"user"`   // as the request named them
+	Status engine.Status `json:"status"` // offline also for a user without an account
 }
 
 // presenceList has the users of the request, in its order.
@@ -44,9 +44,9 @@ func listPresence(_ context.Context, c *feature.Call, _ feature.None) (presenceL
 	return feature.All(list, nil)
 }
 
-func statusOf(e *core.Engine, ref string) (core.Status, error) {
+func statusOf(e *engine.Engine, ref string) (engine.Status, error) {
 	id, err := e.UserID(ref)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return "", feature.Invalid("user", "unknown", fmt.Sprintf("nobody has the username %.100q: write sub: before a subject", ref))
 	}
 	if err != nil {

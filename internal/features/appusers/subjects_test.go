@@ -5,17 +5,17 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
 // showing accepts each subject as its own token.
-var showing = core.Config{ShowSubjects: true, External: func(token string) (core.ExternalUser, error) {
-	return core.ExternalUser{Username: token}, nil
+var showing = engine.Config{ShowSubjects: true, External: func(token string) (engine.ExternalUser, error) {
+	return engine.ExternalUser{Username: token}, nil
 }}
 
-func signIn(t *testing.T, n *enginetest.Node, subject string) core.User {
+func signIn(t *testing.T, n *enginetest.Node, subject string) engine.User {
 	t.Helper()
 	who, err := n.Authenticate(t.Context(), subject)
 	n.Must(err)
@@ -29,9 +29,9 @@ func signIn(t *testing.T, n *enginetest.Node, subject string) core.User {
 func TestSubjectReachesCachedMessages(t *testing.T) {
 	for _, oldAccount := range []bool{false, true} {
 		n := enginetest.Open(t, showing)
-		room, author := n.AddRoom("tea", n.AddUser("ann")), core.UserOfSubject("42")
-		post := &core.Event{Kind: core.KindPosted, Room: room, User: author, Payload: &core.Posted{Body: "early"}}
-		n.Succeeds(n.Write(t.Context(), func(b *core.Batch) error {
+		room, author := n.AddRoom("tea", n.AddUser("ann")), engine.UserOfSubject("42")
+		post := &engine.Event{Kind: engine.KindPosted, Room: room, User: author, Payload: &engine.Posted{Body: "early"}}
+		n.Succeeds(n.Write(t.Context(), func(b *engine.Batch) error {
 			if oldAccount {
 				if err := b.CreateExternal(author, "old", ""); err != nil {
 					return err
@@ -40,9 +40,9 @@ func TestSubjectReachesCachedMessages(t *testing.T) {
 			return b.Append(post)
 		}))
 		shown := func() bool {
-			page, err := core.CachedPage(n.Engine, core.PageQuery{Room: room, Range: core.Range{Limit: 10}}, core.ID{})
+			page, err := engine.CachedPage(n.Engine, engine.PageQuery{Room: room, Range: engine.Range{Limit: 10}}, engine.ID{})
 			n.Must(err)
-			core.WaitForParts(n.Engine)
+			engine.WaitForParts(n.Engine)
 			return strings.Contains(string(page.JSON), `"sub":"42"`)
 		}
 		if shown() {
@@ -73,9 +73,9 @@ func TestWarningOfAddresses(t *testing.T) {
 func TestSubjectOfAProviderIsNotShown(t *testing.T) {
 	n := enginetest.Open(t, showing)
 	ann := n.AddUser("ann")
-	n.Succeeds(n.Write(t.Context(), func(b *core.Batch) error {
-		links := core.RecordType[map[string]string]{Name: core.IdentityLinks.Name}
-		return links.SetIn(b, core.OfUser(ann.User), "", map[string]string{"issuer": "https://id.example.org", "subject": "42"})
+	n.Succeeds(n.Write(t.Context(), func(b *engine.Batch) error {
+		links := engine.RecordType[map[string]string]{Name: engine.IdentityLinks.Name}
+		return links.SetIn(b, engine.OfUser(ann.User), "", map[string]string{"issuer": "https://id.example.org", "subject": "42"})
 	}))
 	u, err := n.Engine.Store().User(ann.User)
 	if err != nil || u.Subject != "" {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -12,9 +12,9 @@ import (
 func TestPagesAreNewestFirst(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	for _, action := range strings.Fields("a b c d e") {
-		x.Succeeds(x.Audit(core.WithAudit(t.Context(), &core.AuditEntry{Action: action, By: x.Root.User})))
+		x.Succeeds(x.Audit(engine.WithAudit(t.Context(), &engine.AuditEntry{Action: action, By: x.Root.User})))
 	}
-	var after core.ID
+	var after engine.ID
 	for _, want := range []string{"ed", "cb", "a"} {
 		entries, next, err := audit.List(x.Engine, x.Root, after, 2)
 		got := ""
@@ -25,13 +25,13 @@ func TestPagesAreNewestFirst(t *testing.T) {
 			t.Fatalf("the page is %q, want %q; next %v, %v", got, want, next, err)
 		}
 	}
-	x.Refused(enginetest.As(x.Ann), "adminListAudit", "", core.CodeForbidden)
+	x.Refused(enginetest.As(x.Ann), "adminListAudit", "", engine.CodeForbidden)
 }
 
 func TestTextsEndWithTheirSubjects(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	admin := x.Managing(x.Bob.User)
-	x.Succeeds(x.Audit(core.WithAudit(t.Context(), &core.AuditEntry{
+	x.Succeeds(x.Audit(engine.WithAudit(t.Context(), &engine.AuditEntry{
 		Action: "example", User: x.Bob.User, Room: x.Tea, Details: map[string]string{"reason": "rude", "title": "Oolong"},
 	})))
 	x.Shows(admin, "adminListAudit", `"room_name":"tea","details":{"reason":"rude","title":"Oolong"}`, true)

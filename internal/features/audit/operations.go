@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/people"
 )
@@ -21,38 +21,40 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 
 // auditPage is a page of the audit log.
 type auditPage struct {
-	Items []core.AuditEntry `json:"items"`
-	Users []core.User       `json:"users"` // those whom the entries name
-	Next  *string           `json:"next" schema:"Cursor"`
+	Items []engine.AuditEntry `json:"items"`
+	Users []engine.User       `json:"users"` // those whom the entries name
+	Next  *string             `json:"next" schema:"Cursor"`
 }
 
 func listAudit(_ context.Context, c *feature.Call, _ feature.None) (auditPage, error) {
-	page, err := feature.Page(c, func(after core.ID, n int) ([]core.AuditEntry, core.ID, error) { return List(c.Engine, c.Who, after, n) })
+	page, err := feature.Page(c, func(after engine.ID, n int) ([]engine.AuditEntry, engine.ID, error) {
+		return List(c.Engine, c.Who, after, n)
+	})
 	if err != nil {
 		return auditPage{}, err
 	}
-	var named []core.ID
+	var named []engine.ID
 	for _, entry := range page.Items {
 		named = append(named, entry.By, entry.User)
 	}
-	slices.SortFunc(named, core.ID.Compare)
+	slices.SortFunc(named, engine.ID.Compare)
 	users, err := people.KnownUsers(c.Engine, c.Who, slices.Compact(named))
 	return auditPage{page.Items, users, page.Next}, err
 }
 
 // Rows implements feature.Table.
 func (p *auditPage) Rows() [][]string {
-	names := map[core.ID]string{}
+	names := map[engine.ID]string{}
 	for _, u := range p.Users {
 		names[u.ID] = u.Username
 	}
-	name := func(id core.ID) string {
+	name := func(id engine.ID) string {
 		if id.IsZero() {
 			return ""
 		}
 		return cmp.Or(names[id], id.String())
 	}
-	return feature.Rows("AT,BY,ACTION,USER,ROOM,DETAILS", p.Items, func(a core.AuditEntry) []string {
+	return feature.Rows("AT,BY,ACTION,USER,ROOM,DETAILS", p.Items, func(a engine.AuditEntry) []string {
 		details := a.Object
 		for _, field := range slices.Sorted(maps.Keys(a.Details)) {
 			details += " " + strings.TrimSuffix(field+"="+a.Details[field], "=")

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"net/netip"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -16,7 +16,7 @@ import (
 const RecordPurge = "server.purge"
 
 // PurgeJobs has those jobs. Package moderation runs them.
-var PurgeJobs = core.RecordType[struct{}]{
+var PurgeJobs = engine.RecordType[struct{}]{
 	Name: RecordPurge, Owner: lifecycle.Server, NoCopy: true,
 	Refs: lifecycle.Refs{"user": lifecycle.WeakUser, "room": lifecycle.WeakRoom, "by": lifecycle.WeakUser},
 }
@@ -28,7 +28,7 @@ const (
 
 // List lists the bans in force: users in order of ID, then networks. The ban of a deleted account
 // has no reason: an erasure removes that from the store, but not from the bans in memory.
-func List(e *core.Engine, who *core.Identity) ([]core.Ban, error) {
+func List(e *engine.Engine, who *engine.Identity) ([]engine.Ban, error) {
 	if err := e.Administers(who); err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func List(e *core.Engine, who *core.Identity) ([]core.Ban, error) {
 			continue
 		}
 		st, err := e.Store().Standing(ban.User)
-		if core.IgnoreNotFound(err) != nil {
+		if engine.IgnoreNotFound(err) != nil {
 			return nil, err
 		}
 		if st.Deleted {
@@ -51,21 +51,21 @@ func List(e *core.Engine, who *core.Identity) ([]core.Ban, error) {
 // Ban refuses a user or a network on every node, and permanently ends the tokens of the
 // user. It replaces an earlier ban of the same user or network. There can be maxBans of
 // users and as many of networks; nodes without contact each apply that limit on their own.
-func Ban(ctx context.Context, e *core.Engine, who *core.Identity, ban core.Ban) (core.Receipt, error) {
+func Ban(ctx context.Context, e *engine.Engine, who *engine.Identity, ban engine.Ban) (engine.Receipt, error) {
 	err := e.Administers(who)
 	if err == nil {
 		ban, err = banSubject(e, ban)
 	}
 	if err == nil {
-		err = core.CheckText("reason", ban.Reason, 0, maxBanReason)
+		err = engine.CheckText("reason", ban.Reason, 0, maxBanReason)
 	}
-	if err == nil && !core.InForce(ban, e.Now()) {
-		err = core.InvalidField("until", "malformed", "until must be in the future")
+	if err == nil && !engine.InForce(ban, e.Now()) {
+		err = engine.InvalidField("until", "malformed", "until must be in the future")
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		if err := mayBan(b, who, ban.User); err != nil {
 			return err
 		}
@@ -90,18 +90,18 @@ func Ban(ctx context.Context, e *core.Engine, who *core.Identity, ban core.Ban) 
 }
 
 // Unban lifts a ban of a user or a network before it expires.
-func Unban(ctx context.Context, e *core.Engine, who *core.Identity, ban core.Ban) (core.Receipt, error) {
+func Unban(ctx context.Context, e *engine.Engine, who *engine.Identity, ban engine.Ban) (engine.Receipt, error) {
 	err := e.Administers(who)
 	if err == nil {
 		ban, err = banSubject(e, ban)
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		known, err := banned(b, ban)
 		if err == nil && !known {
-			err = core.ErrNotFound
+			err = engine.ErrNotFound
 		}
 		if err != nil {
 			return err
@@ -111,9 +111,9 @@ func Unban(ctx context.Context, e *core.Engine, who *core.Identity, ban core.Ban
 }
 
 // banSubject checks which user or network a ban names, and normalises the network.
-func banSubject(e *core.Engine, ban core.Ban) (core.Ban, error) {
+func banSubject(e *engine.Engine, ban engine.Ban) (engine.Ban, error) {
 	if ban.User.IsZero() == (ban.Network == "") {
-		return ban, core.InvalidField("user", "required", "specify either a user or a network")
+		return ban, engine.InvalidField("user", "required", "specify either a user or a network")
 	}
 	if ban.Network == "" {
 		_, err := e.Store().User(ban.User)
@@ -126,38 +126,38 @@ func banSubject(e *core.Engine, ban core.Ban) (core.Ban, error) {
 
 // mayBan prevents administrators from banning each other: somebody must take the role away
 // first.
-func mayBan(b *core.Batch, who *core.Identity, user core.ID) error {
+func mayBan(b *engine.Batch, who *engine.Identity, user engine.ID) error {
 	if user.IsZero() || who.Operator {
 		return nil
 	}
 	u, err := b.Tx.User(user)
 	if err == nil && u.Admin() {
-		err = &core.Error{Code: core.CodeConflict, Message: "an administrator cannot be banned; take the role away first"}
+		err = &engine.Error{Code: engine.CodeConflict, Message: "an administrator cannot be banned; take the role away first"}
 	}
 	return err
 }
 
 // banned reports whether there is a ban, expired or not. It may not see a ban of the same
 // batch; then the later of the two counts.
-func banned(b *core.Batch, subject core.Ban) (bool, error) {
+func banned(b *engine.Batch, subject engine.Ban) (bool, error) {
 	_, err := b.Store().BanOf(subject)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
-func setBan(b *core.Batch, who *core.Identity, ban core.Ban, lifted bool) error {
+func setBan(b *engine.Batch, who *engine.Identity, ban engine.Ban, lifted bool) error {
 	if lifted {
 		ban.Reason, ban.Until = "", 0
-		if err := PurgeJobs.RemoveIn(b, core.OfServer, ban.User.String()); err != nil {
+		if err := PurgeJobs.RemoveIn(b, engine.OfServer, ban.User.String()); err != nil {
 			return err
 		}
 	}
-	ev := &core.Event{Kind: core.KindUserBanned, User: ban.User, Payload: &core.UserBanned{Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}}
+	ev := &engine.Event{Kind: engine.KindUserBanned, User: ban.User, Payload: &engine.UserBanned{Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}}
 	if ban.Network != "" {
-		ev.Kind = core.KindNetBanned
-		ev.Payload = &core.NetBanned{Network: ban.Network, Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}
+		ev.Kind = engine.KindNetBanned
+		ev.Payload = &engine.NetBanned{Network: ban.Network, Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}
 	}
 	return b.Append(ev)
 }
@@ -168,11 +168,11 @@ func ParseNetwork(s string) (p netip.Prefix, err error) {
 	if a, aerr := netip.ParseAddr(s); aerr == nil {
 		p = netip.PrefixFrom(a.WithZone(""), a.BitLen())
 	} else if p, err = netip.ParsePrefix(s); err != nil {
-		return p, core.InvalidField("network", "malformed", "network must be an address or a prefix, like 203.0.113.0/24")
+		return p, engine.InvalidField("network", "malformed", "network must be an address or a prefix, like 203.0.113.0/24")
 	}
 	if a := p.Addr(); a.Is4In6() {
 		if p.Bits() < 96 {
-			return p, core.InvalidField("network", "malformed", "network must not contain the whole IPv4-mapped IPv6 range")
+			return p, engine.InvalidField("network", "malformed", "network must not contain the whole IPv4-mapped IPv6 range")
 		}
 		p = netip.PrefixFrom(a.Unmap(), p.Bits()-96)
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -27,7 +29,7 @@ func TestI9NetworkBan(t *testing.T) {
 		return c
 	}
 	inside, outside, elsewhere := connect(n, "203.0.113.9"), connect(n, "203.0.112.9"), connect(far, "203.0.113.77")
-	r, err := n.Ban(t.Context(), root, engine.Ban{Network: "203.0.113.9/24", Reason: "floods"})
+	r, err := bans.Ban(t.Context(), n.Engine, root, engine.Ban{Network: "203.0.113.9/24", Reason: "floods"})
 	n.Succeeds(r, err)
 	far.Learn(n.Node)
 	inside.AwaitClose(engine.CloseReplaced)
@@ -44,7 +46,7 @@ func TestI9NetworkBan(t *testing.T) {
 		{Network: "127.0.0.0/8"}, {Network: "10.1.0.0/16"}, {Network: "10.9.9.9"}, {Network: "2001:db8::/32", Until: engine.Time(clock.Now().Add(time.Hour).UnixMilli())},
 		{Network: "::ffff:192.0.2.0/120"},
 	} {
-		r, err := n.Ban(t.Context(), root, ban)
+		r, err := bans.Ban(t.Context(), n.Engine, root, ban)
 		n.Succeeds(r, err)
 	}
 	look := func(n *enginetest.API, want map[string]bool) {
@@ -65,18 +67,18 @@ func TestI9NetworkBan(t *testing.T) {
 	look(far, want)
 	clock.Forward(2 * time.Hour)
 	want["2001:db8:1::1"] = false
-	r, err = n.Unban(t.Context(), root, engine.Ban{Network: "203.0.113.0/24"})
+	r, err = bans.Unban(t.Context(), n.Engine, root, engine.Ban{Network: "203.0.113.0/24"})
 	n.Succeeds(r, err)
 	want["203.0.113.0"], want["203.0.113.255"], want["::ffff:203.0.113.7"] = false, false, false
 	look(n, want)
-	if _, err := n.Unban(t.Context(), root, engine.Ban{Network: "203.0.113.0/24"}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := bans.Unban(t.Context(), n.Engine, root, engine.Ban{Network: "203.0.113.0/24"}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("lifted twice: %v", err)
 	}
-	if list, err := n.Bans(root); err != nil || len(list) != 4 {
+	if list, err := bans.List(n.Engine, root); err != nil || len(list) != 4 {
 		t.Errorf("%+v, %v", list, err)
 	}
 	for _, bad := range []engine.Ban{{}, {User: ann.User, Network: "192.0.2.1"}, {Network: "nowhere"}, {Network: "::/0", Until: 1}, {Network: "::ffff:0:0/90"}} {
-		if _, err := n.Ban(t.Context(), root, bad); engine.AsError(err).Code != engine.CodeInvalidField {
+		if _, err := bans.Ban(t.Context(), n.Engine, root, bad); engine.AsError(err).Code != engine.CodeInvalidField {
 			t.Errorf("%+v: %v", bad, err)
 		}
 	}
@@ -87,13 +89,13 @@ func TestBanOfADeletedAccountHasNoReason(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, who := range []*engine.Identity{ann, bob} {
-		_, err := n.Ban(t.Context(), engine.TheOperator, engine.Ban{User: who.User, Reason: "personal"})
+		_, err := bans.Ban(t.Context(), n.Engine, engine.TheOperator, engine.Ban{User: who.User, Reason: "personal"})
 		n.Must(err)
 	}
-	_, err := n.DeleteAccount(t.Context(), engine.TheOperator, bob.User)
+	_, err := accounts.DeleteAccount(t.Context(), n.Engine, engine.TheOperator, bob.User)
 	n.Must(err)
 	for _, when := range []string{"before", "after"} {
-		if bans, err := n.Bans(engine.TheOperator); err != nil || len(bans) != 2 || bans[0].Reason != "personal" || bans[1].Reason != "" {
+		if bans, err := bans.List(n.Engine, engine.TheOperator); err != nil || len(bans) != 2 || bans[0].Reason != "personal" || bans[1].Reason != "" {
 			t.Errorf("%s the erasure: %+v, %v", when, bans, err)
 		}
 		n.Succeeds(n.Storage.Erase(t.Context(), engine.MakeID(n.Newest(), 0), nil))

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -25,7 +25,7 @@ var bannedParams = []feature.Parameter{
 }
 
 // banList is all bans, on one page.
-type banList feature.WholeList[core.Ban]
+type banList feature.WholeList[engine.Ban]
 
 func listBans(_ context.Context, c *feature.Call, _ feature.None) (banList, error) {
 	return feature.All(List(c.Engine, c.Who))
@@ -33,20 +33,20 @@ func listBans(_ context.Context, c *feature.Call, _ feature.None) (banList, erro
 
 // newBan is a ban of either a user or a network.
 type newBan struct {
-	User    string     `json:"user,omitempty" schema:"Ref"`
-	Network string     `json:"network,omitempty"`                                     // an address, or one with a prefix length
-	Reason  string     `json:"reason,omitempty"`                                      // shown to the user
-	Until   *core.Time `json:"until,omitempty" schema:"type=string,format=date-time"` // the end; absent if the ban is permanent
+	User    string       `json:"user,omitempty" schema:"Ref"`
+	Network string       `json:"network,omitempty"`                                     // an address, or one with a prefix length
+	Reason  string       `json:"reason,omitempty"`                                      // shown to the user
+	Until   *engine.Time `json:"until,omitempty" schema:"type=string,format=date-time"` // the end; absent if the ban is permanent
 }
 
-func addBan(ctx context.Context, c *feature.Call, in newBan) (core.Ban, error) {
+func addBan(ctx context.Context, c *feature.Call, in newBan) (engine.Ban, error) {
 	ban, err := named(c.Engine, in.User, in.Network)
 	if err != nil {
 		return ban, feature.Unknown("user", "user", err)
 	}
 	own := c.Browser.Unmap().WithZone("")
 	if p, err := netip.ParsePrefix(ban.Network); err == nil && p.Contains(own) && (p.IsSingleIP() || !own.IsLoopback()) {
-		return ban, &core.Error{Code: core.CodeConflict, Fields: []core.FieldError{{Field: "network", Code: "own"}},
+		return ban, &engine.Error{Code: engine.CodeConflict, Fields: []engine.FieldError{{Field: "network", Code: "own"}},
 			Message: "this would ban your own address, and you could not lift the ban here: ban the account instead, or use klatch admin ban add"}
 	}
 	ban.Reason = in.Reason
@@ -57,10 +57,10 @@ func addBan(ctx context.Context, c *feature.Call, in newBan) (core.Ban, error) {
 		return ban, err
 	}
 	all, err := List(c.Engine, c.Who)
-	if i := slices.IndexFunc(all, func(b core.Ban) bool { return b.User == ban.User && b.Network == ban.Network }); i >= 0 {
+	if i := slices.IndexFunc(all, func(b engine.Ban) bool { return b.User == ban.User && b.Network == ban.Network }); i >= 0 {
 		return all[i], nil
 	}
-	return ban, core.FirstError(err, core.ErrNotFound) // lifted in the meantime
+	return ban, engine.FirstError(err, engine.ErrNotFound) // lifted in the meantime
 }
 
 func removeBan(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
@@ -72,13 +72,13 @@ func removeBan(ctx context.Context, c *feature.Call, _ feature.None) (feature.No
 }
 
 // named parses which user or network a ban names.
-func named(e *core.Engine, user, network string) (ban core.Ban, err error) {
+func named(e *engine.Engine, user, network string) (ban engine.Ban, err error) {
 	if (user == "") == (network == "") {
 		return ban, feature.Invalid("user", "required", "specify either a user or a network")
 	}
 	if network != "" {
 		p, err := ParseNetwork(network)
-		return core.Ban{Network: p.String()}, err
+		return engine.Ban{Network: p.String()}, err
 	}
 	u, err := e.FindUser(user)
 	ban.User = u.ID

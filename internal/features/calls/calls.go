@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -62,7 +62,7 @@ type Config struct {
 
 // service connects one node to LiveKit.
 type service struct {
-	engine    *core.Engine
+	engine    *engine.Engine
 	livekit   *livekit
 	publicURL string
 	tickets   sealer
@@ -75,24 +75,24 @@ type service struct {
 	// The goroutine that polls owns these.
 	failures int       // of polls, in a row
 	backAt   time.Time // of the start, or of the first poll after a failure
-	shown    map[core.ID]shownState
+	shown    map[engine.ID]shownState
 
 	mu      sync.Mutex
-	rooms   map[core.ID]presence  // replaced, never changed; the goroutine that polls may read it without mu
-	hurried map[core.ID]time.Time // rooms to poll more often, until then
-	sockets map[core.ID]int       // by user
+	rooms   map[engine.ID]presence  // replaced, never changed; the goroutine that polls may read it without mu
+	hurried map[engine.ID]time.Time // rooms to poll more often, until then
+	sockets map[engine.ID]int       // by user
 }
 
-var errOff = &core.Error{Code: core.CodeConflict, Message: "this server has no calls: they need --livekit-url and --livekit-secret, and --outbound on"}
+var errOff = &engine.Error{Code: engine.CodeConflict, Message: "this server has no calls: they need --livekit-url and --livekit-secret, and --outbound on"}
 
-func serviceOf(e *core.Engine) (*service, error) {
-	if s := core.Slot[service](e).Load(); s != nil {
+func serviceOf(e *engine.Engine) (*service, error) {
+	if s := engine.Slot[service](e).Load(); s != nil {
 		return s, nil
 	}
 	return nil, errOff
 }
 
-func start(e *core.Engine, config Config) (stop func() error, err error) {
+func start(e *engine.Engine, config Config) (stop func() error, err error) {
 	if config.URL == "" {
 		return startMeetings(e, config.MeetingURL), nil
 	}
@@ -108,25 +108,25 @@ func start(e *core.Engine, config Config) (stop func() error, err error) {
 }
 
 // newService returns a service that does not poll yet.
-func newService(e *core.Engine, config Config) (*service, error) {
+func newService(e *engine.Engine, config Config) (*service, error) {
 	tickets, err := newSealer(config.Secret)
 	if err != nil {
 		return nil, err
 	}
 	s := &service{
 		engine: e, livekit: newLiveKit(config), tickets: tickets, rings: ratelimit.NewLimiter[ringPair](ringRate, e.Now),
-		publicURL: config.PublicURL, backAt: e.Now(), shown: map[core.ID]shownState{},
-		rooms: map[core.ID]presence{}, hurried: map[core.ID]time.Time{}, sockets: map[core.ID]int{},
+		publicURL: config.PublicURL, backAt: e.Now(), shown: map[engine.ID]shownState{},
+		rooms: map[engine.ID]presence{}, hurried: map[engine.ID]time.Time{}, sockets: map[engine.ID]int{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	core.Slot[service](e).Store(s)
+	engine.Slot[service](e).Store(s)
 	feature.Offer(e, "calls")
 	return s, nil
 }
 
 // close ends the signalling through this node. Media continues, and browsers resume through any node.
 func (s *service) close() error {
-	core.Slot[service](s.engine).Store(nil)
+	engine.Slot[service](s.engine).Store(nil)
 	s.mu.Lock() // so that no socket is added from now on
 	s.cancel()
 	s.mu.Unlock()

@@ -4,20 +4,20 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // decisions has what was decided about a user in a room's call. The end of the call removes them.
-var decisions = core.RecordType[decision]{
+var decisions = engine.RecordType[decision]{
 	Name: "call.decision", Owner: lifecycle.Room, Key: lifecycle.Key{lifecycle.User}, Refs: lifecycle.Refs{"call": lifecycle.WeakMessage},
 	Limit: 1000, NoCopy: true,
 }
 
 type decision struct {
-	Call core.ID `json:"call"` // another node may store it just after the end
-	Kind string  `json:"kind"`
+	Call engine.ID `json:"call"` // another node may store it just after the end
+	Kind string    `json:"kind"`
 }
 
 // The kinds of decisions. Only direct rooms ring, and they have no moderators.
@@ -29,12 +29,12 @@ const (
 )
 
 // decisionOf returns the kind of the decision about a user in a room's present call; "" if there is none.
-func decisionOf(from core.Reader, room, user core.ID) (string, error) {
+func decisionOf(from engine.Reader, room, user engine.ID) (string, error) {
 	d, found, err := decisions.GetOf(from, room, user.String())
 	if !found {
 		return "", err
 	}
-	call, _, err := openCalls.Get(from, core.OfServer, room.String())
+	call, _, err := openCalls.Get(from, engine.OfServer, room.String())
 	if call.ID != d.Call {
 		return "", err
 	}
@@ -42,7 +42,7 @@ func decisionOf(from core.Reader, room, user core.ID) (string, error) {
 }
 
 // allDeclined reports whether nobody has answered a call, and everybody who was rung has declined it.
-func allDeclined(from core.Reader, room core.ID, call openCall) (bool, error) {
+func allDeclined(from engine.Reader, room engine.ID, call openCall) (bool, error) {
 	if call.Answered != 0 {
 		return false, nil
 	}
@@ -56,13 +56,13 @@ func allDeclined(from core.Reader, room core.ID, call openCall) (bool, error) {
 
 func decline(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
 	c.Engine.CatchUp(ctx) // a push can be faster than the call's record
-	return none, c.Update(ctx, func(u *core.Update) error {
-		call, _, err1 := openCalls.Get(u, core.OfServer, c.Room.String())
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		call, _, err1 := openCalls.Get(u, engine.OfServer, c.Room.String())
 		d, err2 := decisionOf(u, c.Room, c.Who.User)
-		if err := core.FirstError(err1, err2); err != nil || d != "" || !slices.Contains(call.Invited, c.Who.User) {
+		if err := engine.FirstError(err1, err2); err != nil || d != "" || !slices.Contains(call.Invited, c.Who.User) {
 			return err
 		}
-		return decisions.Set(u, core.OfRoom(c.Room), c.Who.User.String(), decision{call.ID, declined})
+		return decisions.Set(u, engine.OfRoom(c.Room), c.Who.User.String(), decision{call.ID, declined})
 	})
 }
 
@@ -73,12 +73,12 @@ type CallRestriction struct {
 }
 
 var (
-	errNoCall = &core.Error{Code: core.CodeConflict, Message: "this room has no call at present"}
-	errSelf   = &core.Error{Code: core.CodeConflict, Message: "you cannot change your own restriction"}
+	errNoCall = &engine.Error{Code: engine.CodeConflict, Message: "this room has no call at present"}
+	errSelf   = &engine.Error{Code: engine.CodeConflict, Message: "you cannot change your own restriction"}
 )
 
 func restrict(ctx context.Context, c *feature.Call, in CallRestriction) (none feature.None, _ error) {
-	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightModerate); err != nil {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightModerate); err != nil {
 		return none, err
 	}
 	if !slices.Contains([]string{"none", muted, removed}, in.Restriction) {
@@ -87,34 +87,34 @@ func restrict(ctx context.Context, c *feature.Call, in CallRestriction) (none fe
 	c.Engine.CatchUp(ctx)
 	user, err1 := c.Engine.UserID(c.Path["user"])
 	s, err2 := serviceOf(c.Engine)
-	if err := core.FirstError(core.IgnoreNotFound(err1), mayRestrict(c, user), err2); err != nil {
+	if err := engine.FirstError(engine.IgnoreNotFound(err1), mayRestrict(c, user), err2); err != nil {
 		return none, err
 	}
 	defer s.hurry(c.Room)
-	return none, c.Update(ctx, func(u *core.Update) error {
-		switch call, open, err := openCalls.Get(u, core.OfServer, c.Room.String()); {
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		switch call, open, err := openCalls.Get(u, engine.OfServer, c.Room.String()); {
 		case !open:
-			return core.FirstError(err, errNoCall)
+			return engine.FirstError(err, errNoCall)
 		case in.Restriction == "none":
-			return decisions.Remove(u, core.OfRoom(c.Room), user.String())
+			return decisions.Remove(u, engine.OfRoom(c.Room), user.String())
 		default:
-			return decisions.Set(u, core.OfRoom(c.Room), user.String(), decision{call.ID, in.Restriction})
+			return decisions.Set(u, engine.OfRoom(c.Room), user.String(), decision{call.ID, in.Restriction})
 		}
 	})
 }
 
 // mayRestrict applies the ranks of a ban from the room, for a caller who moderates it.
-func mayRestrict(c *feature.Call, user core.ID) error {
+func mayRestrict(c *feature.Call, user engine.ID) error {
 	role, err := c.Engine.Store().Role(c.Room, user)
-	if err != nil || role == core.RoleNone {
-		return core.FirstError(err, &core.Error{Code: core.CodeNotFound, Message: "the room has no such member"})
+	if err != nil || role == engine.RoleNone {
+		return engine.FirstError(err, &engine.Error{Code: engine.CodeNotFound, Message: "the room has no such member"})
 	}
 	if user == c.Who.User {
 		return errSelf
 	}
 	account, err := c.Engine.Store().User(user)
-	if err == nil && (role > core.RoleMember || account.Admin()) {
-		_, err = c.Engine.Authorize(c.Who, c.Room, core.RightPromote)
+	if err == nil && (role > engine.RoleMember || account.Admin()) {
+		_, err = c.Engine.Authorize(c.Who, c.Room, engine.RightPromote)
 	}
 	return err
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -36,7 +36,7 @@ const (
 )
 
 // lastClosed has the ID of the latest closed call of a direct room. IDs sort by time, also as text.
-var lastClosed = core.RecordType[string]{Name: "call.closed" + core.RecordMaximum, Owner: lifecycle.Room, NoCopy: true}
+var lastClosed = engine.RecordType[string]{Name: "call.closed" + engine.RecordMaximum, Owner: lifecycle.Room, NoCopy: true}
 
 // directCall is the stored state of a direct room. It is zero for other rooms.
 type directCall struct {
@@ -44,12 +44,12 @@ type directCall struct {
 	previous string // from lastClosed
 }
 
-func directCallOf(e *core.Engine, room core.ID) (directCall, error) {
+func directCallOf(e *engine.Engine, room engine.ID) (directCall, error) {
 	if r, err := e.Store().Room(room); err != nil || !r.Direct {
-		return directCall{}, core.IgnoreNotFound(err)
+		return directCall{}, engine.IgnoreNotFound(err)
 	}
-	previous, _, err1 := lastClosed.Get(e.Store(), core.OfRoom(room), "")
-	call, _, err2 := openCalls.Get(e.Store(), core.OfServer, room.String())
+	previous, _, err1 := lastClosed.Get(e.Store(), engine.OfRoom(room), "")
+	call, _, err2 := openCalls.Get(e.Store(), engine.OfServer, room.String())
 	return directCall{call, previous}, cmp.Or(err1, err2)
 }
 
@@ -74,17 +74,17 @@ func (d directCall) overdue(p presence, now time.Time) bool {
 
 // sightings is what a node remembers of its earlier polls of a room.
 type sightings struct {
-	activeAt   time.Time             // when somebody's media last worked; zero: not since this node's start
-	togetherAt time.Time             // the same for two people at once
-	unboundAt  time.Time             // when LiveKit last had a participant whose ticket is not Bound
-	recent     map[core.ID]time.Time // activeAt of each user, for aloneFor; replaced, never changed
+	activeAt   time.Time               // when somebody's media last worked; zero: not since this node's start
+	togetherAt time.Time               // the same for two people at once
+	unboundAt  time.Time               // when LiveKit last had a participant whose ticket is not Bound
+	recent     map[engine.ID]time.Time // activeAt of each user, for aloneFor; replaced, never changed
 }
 
 // note adds the present participants to the sightings.
 func (p *presence) note(now time.Time) {
-	active, recent := p.active(), map[core.ID]time.Time{}
+	active, recent := p.active(), map[engine.ID]time.Time{}
 	maps.Copy(recent, p.recent)
-	maps.DeleteFunc(recent, func(_ core.ID, at time.Time) bool { return now.Sub(at) >= aloneFor })
+	maps.DeleteFunc(recent, func(_ engine.ID, at time.Time) bool { return now.Sub(at) >= aloneFor })
 	for _, user := range active {
 		p.activeAt, recent[user] = now, now
 	}
@@ -115,7 +115,7 @@ func (s *service) closeOverdue() error {
 		}
 		d, err := directCallOf(s.engine, room)
 		if err == nil && !d.closed() && d.overdue(p, now) {
-			_, err = s.engine.Update(ctx, func(u *core.Update) error { return closeCall(u, room, d.ID) })
+			_, err = s.engine.Update(ctx, func(u *engine.Update) error { return closeCall(u, room, d.ID) })
 			s.hurry(room)
 		}
 		failure = cmp.Or(failure, err)
@@ -123,16 +123,16 @@ func (s *service) closeOverdue() error {
 	return failure
 }
 
-func closeCall(u *core.Update, room, id core.ID) error {
-	if call, _, err := openCalls.Get(u, core.OfServer, room.String()); err != nil || call.ID != id {
+func closeCall(u *engine.Update, room, id engine.ID) error {
+	if call, _, err := openCalls.Get(u, engine.OfServer, room.String()); err != nil || call.ID != id {
 		return err
 	}
-	return lastClosed.Set(u, core.OfRoom(room), "", id.String())
+	return lastClosed.Set(u, engine.OfRoom(room), "", id.String())
 }
 
 // resumedTicket returns the ticket in the token that LiveKit has sent to a browser, and that the browser
 // presents when it reconnects. The token needs no check: it can only cause a refusal.
-func (s *service) resumedTicket(query url.Values, room core.ID) ticket {
+func (s *service) resumedTicket(query url.Values, room engine.ID) ticket {
 	var claims struct {
 		jwt.RegisteredClaims
 		Metadata string
@@ -156,7 +156,7 @@ func leave(ctx context.Context, c *feature.Call, in CallDeparture) (none feature
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return none, err
 	}
-	unchanged := func(*core.Update) error { return nil } // the response still needs a receipt
+	unchanged := func(*engine.Update) error { return nil } // the response still needs a receipt
 	ringsOthers := len(d.Invited) > 1 && slices.Contains(d.Invited, me)
 	if d.ID.IsZero() || in.Previous != d.previous || may.level == excluded || ringsOthers {
 		return none, c.Update(ctx, unchanged)
@@ -166,7 +166,7 @@ func leave(ctx context.Context, c *feature.Call, in CallDeparture) (none feature
 	if staying[me] { // on another device
 		return none, c.Update(ctx, unchanged)
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		for user, at := range s.present()[c.Room].recent {
 			kind, err := decisionOf(u, c.Room, user)
 			if err != nil {
@@ -179,15 +179,15 @@ func leave(ctx context.Context, c *feature.Call, in CallDeparture) (none feature
 		if len(staying) < 2 {
 			return closeCall(u, c.Room, d.ID)
 		}
-		return decisions.Set(u, core.OfRoom(c.Room), me.String(), decision{d.ID, left})
+		return decisions.Set(u, engine.OfRoom(c.Room), me.String(), decision{d.ID, left})
 	})
 }
 
 // disconnect removes a session from a room of LiveKit, and returns the users who are there afterwards. It
 // returns none if LiveKit fails, so that a call can end during an outage too.
-func (s *service) disconnect(ctx context.Context, who *core.Identity, room core.ID) map[core.ID]bool {
+func (s *service) disconnect(ctx context.Context, who *engine.Identity, room engine.ID) map[engine.ID]bool {
 	prefix, _ := s.prefix()
-	name, session := prefix+room.String(), core.SessionOf(who)
+	name, session := prefix+room.String(), engine.SessionOf(who)
 	isOwn := func(p participantInfo) bool {
 		t := s.tickets.open(&p, room)
 		return t.Session.User == session.User && t.Session.ID == session.ID
@@ -196,9 +196,9 @@ func (s *service) disconnect(ctx context.Context, who *core.Identity, room core.
 	if slices.ContainsFunc(list, isOwn) && s.livekit.setLevel(ctx, name, who.User.String(), excluded) == nil {
 		list, _ = s.livekit.listParticipants(ctx, name) // another person may have left at the same time
 	}
-	users := map[core.ID]bool{}
+	users := map[engine.ID]bool{}
 	for _, p := range slices.DeleteFunc(list, isOwn) {
-		if user, err := core.ParseID(p.Identity); err == nil {
+		if user, err := engine.ParseID(p.Identity); err == nil {
 			users[user] = true
 		}
 	}

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/calls"
 )
 
 // talk returns a direct room in which ann and some others have talked for a minute.
-func (w *world) talk(others ...person) core.ID {
-	var ids []core.ID
+func (w *world) talk(others ...person) engine.ID {
+	var ids []engine.ID
 	for _, p := range others {
 		ids = append(ids, p.User)
 	}
@@ -25,15 +25,15 @@ func (w *world) talk(others ...person) core.ID {
 	return room
 }
 
-func (w *world) drop(who person, room core.ID) { w.livekit.Leave(room.String(), who.User.String()) }
+func (w *world) drop(who person, room engine.ID) { w.livekit.Leave(room.String(), who.User.String()) }
 
-func (n *node) leave(who person, room core.ID, previous string) {
+func (n *node) leave(who person, room engine.ID, previous string) {
 	n.t.Helper()
 	n.do(who, fmt.Sprintf(`POST /rooms/%s/call/leave {"previous":%q}`, room, previous))
 }
 
 // annIsIn checks whether LiveKit has ann after some seconds.
-func (w *world) annIsIn(room core.ID, seconds int, want bool) {
+func (w *world) annIsIn(room engine.ID, seconds int, want bool) {
 	w.t.Helper()
 	if w.poll(seconds); (w.level(w.ann, room) == "speak") != want {
 		w.t.Fatalf("ann may %s, want her in the call: %t", w.level(w.ann, room), want)
@@ -41,7 +41,7 @@ func (w *world) annIsIn(room core.ID, seconds int, want bool) {
 }
 
 // connects checks the status of a browser's request for signalling.
-func (w *world) connects(who person, room core.ID, query string, want int) {
+func (w *world) connects(who person, room engine.ID, query string, want int) {
 	w.t.Helper()
 	if status, body := w.browse(who, "/api/v1/rooms/"+room.String()+"/call/rtc/v1?"+query, "http://chat.test"); status != want {
 		w.t.Fatalf("got %d %s, want %d", status, body, want)

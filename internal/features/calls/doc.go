@@ -22,7 +22,7 @@
 //     node can end it. A restart of klatch or of LiveKit continues the call, with the moderators' decisions.
 //   - Nobody stays alone in a direct call, and a reconnect never enters a later call (direct.go).
 //   - Nobody is rung before the caller's media works. A caller cannot tell whether a device has rung.
-//   - A change causes no request, and in a large room no write to everybody (core.SetLiveState).
+//   - A change causes no request, and in a large room no write to everybody (engine.SetLiveState).
 //
 // # Not guaranteed
 //

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A node that is behind would remove a new member, or lift another node's mute. So it catches up before it
@@ -25,7 +25,7 @@ func (p *participant) granted() level {
 }
 
 // enforce sets the allowed level of the participants in some rooms, and makes LiveKit apply it.
-func (s *service) enforce(prefix string, all map[core.ID]presence, rooms []core.ID) error {
+func (s *service) enforce(prefix string, all map[engine.ID]presence, rooms []engine.ID) error {
 	if differs, err := s.judge(all, rooms); !differs {
 		return err
 	}
@@ -55,8 +55,8 @@ func (s *service) hasSeenChange(p *participant) bool {
 
 // judge sets the allowed levels, and reports whether any differs from LiveKit's. If rights cannot be read,
 // the participant keeps their level.
-func (s *service) judge(all map[core.ID]presence, rooms []core.ID) (differs bool, failure error) {
-	admitted := map[core.ID][]*participant{} // by user
+func (s *service) judge(all map[engine.ID]presence, rooms []engine.ID) (differs bool, failure error) {
+	admitted := map[engine.ID][]*participant{} // by user
 	for _, room := range all {
 		for i := range room.participants {
 			p := &room.participants[i]

@@ -12,10 +12,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/calls"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
@@ -30,11 +31,11 @@ type world struct {
 	last          atomic.Pointer[http.Request] // to LiveKit
 	nodes         []*node
 	ann, bob, cyd person
-	tea           core.ID
+	tea           engine.ID
 }
 
 type person struct {
-	*core.Identity
+	*engine.Identity
 	token string
 }
 
@@ -73,9 +74,9 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) addNode(t *testing.T) *node {
 	n := &node{t: t, world: w}
-	n.Node = enginetest.Open(t, core.Config{Peers: peers{n}})
+	n.Node = enginetest.Open(t, engine.Config{Peers: peers{n}})
 	var err error
-	n.api, err = api.New(api.Config{Engine: n.Facade()})
+	n.api, err = api.New(api.Config{Engine: n.Engine})
 	n.Must(err)
 	n.OnStop(n.api.Close)
 	n.restart()
@@ -103,23 +104,23 @@ func (n *node) restart() {
 // peers replicates only when a node catches up, and elects the first node.
 type peers struct{ n *node }
 
-func (peers) Published([]*core.Event)                           {}
-func (peers) Await(_ uint64, done func(core.Durability, error)) { done("local", nil) }
-func (peers) Accepting() error                                  { return nil }
-func (peers) Present([]core.Presence)                           {}
-func (peers) Relay(any)                                         {}
-func (peers) Expects(core.Origin) bool                          { return false }
-func (peers) Ready() bool                                       { return true }
-func (peers) Offer(string, bool)                                {}
-func (p peers) Owner(string) (core.Origin, bool)                { return p.n.world.Store().Origin(), true }
+func (peers) Published([]*engine.Event)                           {}
+func (peers) Await(_ uint64, done func(engine.Durability, error)) { done("local", nil) }
+func (peers) Accepting() error                                    { return nil }
+func (peers) Present([]engine.Presence)                           {}
+func (peers) Relay(any)                                           {}
+func (peers) Expects(engine.Origin) bool                          { return false }
+func (peers) Ready() bool                                         { return true }
+func (peers) Offer(string, bool)                                  {}
+func (p peers) Owner(string) (engine.Origin, bool)                { return p.n.world.Store().Origin(), true }
 
-func (p peers) Latest(context.Context) (core.Position, bool) {
+func (p peers) Latest(context.Context) (engine.Position, bool) {
 	for _, other := range p.n.world.nodes {
 		if other != p.n && !other.cut && !p.n.cut {
 			p.n.Learn(other.Node)
 		}
 	}
-	return core.Position{}, !p.n.cut
+	return engine.Position{}, !p.n.cut
 }
 
 // operator is the person at the control socket.
@@ -130,8 +131,8 @@ func (n *node) person(name string) person {
 	return person{who, token}
 }
 
-func (n *node) direct(from person, to ...core.ID) core.ID {
-	v, _, err := n.Facade().DirectRoom(n.t.Context(), from.Identity, to)
+func (n *node) direct(from person, to ...engine.ID) engine.ID {
+	v, _, err := rooms.DirectRoom(n.t.Context(), n.Engine, from.Identity, to)
 	n.Must(err)
 	return v.ID
 }
@@ -158,14 +159,14 @@ func (n *node) do(who person, request string) []byte {
 	return w.Body.Bytes()
 }
 
-func (n *node) show(who person, room core.ID) (c calls.Call) {
+func (n *node) show(who person, room engine.ID) (c calls.Call) {
 	n.t.Helper()
 	n.Must(json.Unmarshal(n.do(who, "GET /rooms/"+room.String()+"/call"), &c))
 	return c
 }
 
 // tryJoin leaves a participant without signalling.
-func (n *node) tryJoin(who person, room core.ID) error {
+func (n *node) tryJoin(who person, room engine.ID) error {
 	time.Sleep(time.Millisecond) // for the order of admission
 	conn, err := fakelivekit.Join(n.t.Context(), n.transport, "http://chat.test", who.token, room.String())
 	if err == nil {
@@ -174,14 +175,14 @@ func (n *node) tryJoin(who person, room core.ID) error {
 	return err
 }
 
-func (n *node) join(room core.ID, people ...person) {
+func (n *node) join(room engine.ID, people ...person) {
 	n.t.Helper()
 	for _, p := range people {
 		n.Must(n.tryJoin(p, room))
 	}
 }
 
-func (n *node) refused(who person, room core.ID, reason string) {
+func (n *node) refused(who person, room engine.ID, reason string) {
 	n.t.Helper()
 	if err, c := n.tryJoin(who, room), n.show(who, room); err == nil || !strings.Contains(err.Error(), "403") || c.May != "nothing" || c.Reason != reason {
 		n.t.Errorf("want 403 and the reason %s: %v, %+v", reason, err, c)
@@ -200,13 +201,13 @@ func (n *node) poll(seconds int) {
 }
 
 // hangUp empties a call, and waits for its end.
-func (w *world) hangUp(room core.ID) {
+func (w *world) hangUp(room engine.ID) {
 	w.livekit.With(room.String(), func(r fakelivekit.Room) { clear(r) })
 	w.poll(4)
 }
 
 // level returns what LiveKit lets a person do.
-func (w *world) level(who person, room core.ID) string {
+func (w *world) level(who person, room engine.ID) string {
 	level := "nothing"
 	w.livekit.With(room.String(), func(r fakelivekit.Room) {
 		if p := r[who.User.String()]; p != nil {
@@ -224,9 +225,9 @@ func (w *world) may(who person, want string) {
 }
 
 // lines compares the data of a room's call lines, without the part that all have.
-func (n *node) lines(room core.ID, want ...string) (lines []core.Message) {
+func (n *node) lines(room engine.ID, want ...string) (lines []engine.Message) {
 	n.t.Helper()
-	page, err := n.Store().History(room, core.Range{Limit: core.MaxPage}, core.ID{})
+	page, err := n.Store().History(room, engine.Range{Limit: engine.MaxPage}, engine.ID{})
 	n.Must(err)
 	var got []string
 	for _, m := range page.Items {
@@ -262,9 +263,9 @@ func (n *node) device(who person) *device {
 	return d
 }
 
-func (*device) FirstWatch() *core.Watch       { return &core.Watch{} }
-func (*device) Drained(context.Context) error { return nil }
-func (*device) Close(core.CloseCode, string)  {}
+func (*device) FirstWatch() *engine.Watch      { return &engine.Watch{} }
+func (*device) Drained(context.Context) error  { return nil }
+func (*device) Close(engine.CloseCode, string) {}
 
 func (d *device) Send(frame []byte) {
 	d.mu.Lock()

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -26,20 +26,20 @@ const (
 // ringRate limits the unanswered rings of one user to another, in all their rooms together.
 var ringRate = ratelimit.Rate{PerSecond: 1. / 300, Burst: 3}
 
-type ringPair struct{ from, to core.ID }
+type ringPair struct{ from, to engine.ID }
 
 // openCalls has the calls that have not ended, by room. They belong to the server, so that one read lists them.
-var openCalls = core.RecordType[openCall]{
+var openCalls = engine.RecordType[openCall]{
 	Name: "call.open", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room}, NoCopy: true,
 	Refs: lifecycle.Refs{"id": lifecycle.WeakMessage, "by": lifecycle.WeakUser, "invited": lifecycle.WeakUser},
 }
 
 type openCall struct {
-	ID       core.ID   `json:"id"` // of its line
-	By       core.ID   `json:"by"`
-	Answered core.Time `json:"answered,omitzero"` // its start, unless the room is direct
-	Invited  []core.ID `json:"invited,omitempty"` // rung, and have not joined
-	Quiet    bool      `json:"quiet,omitempty"`   // ringRate has left somebody out
+	ID       engine.ID   `json:"id"` // of its line
+	By       engine.ID   `json:"by"`
+	Answered engine.Time `json:"answered,omitzero"` // its start, unless the room is direct
+	Invited  []engine.ID `json:"invited,omitempty"` // rung, and have not joined
+	Quiet    bool        `json:"quiet,omitempty"`   // ringRate has left somebody out
 }
 
 // outcome is the data of an ended call's line, below "klatch".
@@ -51,11 +51,11 @@ type outcome struct {
 	Seconds  int    `json:"seconds,omitempty"`  // absent if it is unknown
 }
 
-func (s *service) listOpen() (map[core.ID]openCall, error) {
-	list, err := openCalls.List(s.engine.Store(), core.OfServer)
-	open := make(map[core.ID]openCall, len(list))
+func (s *service) listOpen() (map[engine.ID]openCall, error) {
+	list, err := openCalls.List(s.engine.Store(), engine.OfServer)
+	open := make(map[engine.ID]openCall, len(list))
 	for _, r := range list {
-		if room, err := core.ParseID(r.Key); err == nil {
+		if room, err := engine.ParseID(r.Key); err == nil {
 			open[room] = r.Value
 		}
 	}
@@ -64,8 +64,8 @@ func (s *service) listOpen() (map[core.ID]openCall, error) {
 
 // change is a write about a room's call. It applies only while that is still the call with this ID.
 type change struct {
-	room, call core.ID
-	write      func(*core.Batch) error
+	room, call engine.ID
+	write      func(*engine.Batch) error
 }
 
 // record stores what has changed, in one write, if this node is elected. A node that cannot reach LiveKit
@@ -81,9 +81,9 @@ func (s *service) record() error {
 	ctx, cancel := context.WithTimeout(s.ctx, apiTimeout)
 	defer cancel()
 	s.engine.CatchUp(ctx) // with the node that was elected before
-	_, failed := s.engine.WriteSized(ctx, len(changes)*core.WriteOverhead, func(b *core.Batch) error {
+	_, failed := s.engine.WriteSized(ctx, len(changes)*engine.WriteOverhead, func(b *engine.Batch) error {
 		for _, c := range changes {
-			call, _, err := openCalls.Get(b.Tx, core.OfServer, c.room.String())
+			call, _, err := openCalls.Get(b.Tx, engine.OfServer, c.room.String())
 			if err == nil && call.ID == c.call {
 				err = c.write(b)
 			}
@@ -104,18 +104,18 @@ func (s *service) changes() (changes []change, failure error) {
 	for room, call := range open {
 		p := s.rooms[room]
 		active := p.active()
-		answers := func(user core.ID) bool {
+		answers := func(user engine.ID) bool {
 			return slices.Contains(call.Invited, user) || call.Answered == 0 && user != call.By
 		}
 		direct, err := directCallOf(s.engine, room)
 		if failure = cmp.Or(failure, err); direct.closed() {
 			if len(p.participants) == 0 && !p.unread && s.engine.Now().Sub(p.unboundAt).Abs() >= closedFor {
-				changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return end(b, room, call, p.togetherAt) }})
+				changes = append(changes, change{room, call.ID, func(b *engine.Batch) error { return end(b, room, call, p.togetherAt) }})
 			}
 		} else if slices.ContainsFunc(active, answers) {
-			changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return s.answer(b, room, call, active) }})
+			changes = append(changes, change{room, call.ID, func(b *engine.Batch) error { return s.answer(b, room, call, active) }})
 		} else if s.isOver(call, p) {
-			changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return end(b, room, call, p.activeAt) }})
+			changes = append(changes, change{room, call.ID, func(b *engine.Batch) error { return end(b, room, call, p.activeAt) }})
 		}
 	}
 	for room, p := range s.rooms {
@@ -125,10 +125,10 @@ func (s *service) changes() (changes []change, failure error) {
 		}
 		callees, err := s.calleesOf(room, p)
 		if err != nil {
-			failure = core.IgnoreNotFound(err)
+			failure = engine.IgnoreNotFound(err)
 			continue
 		}
-		changes = append(changes, change{room: room, write: func(b *core.Batch) error { return s.begin(b, room, p.participants[first].user(), callees) }})
+		changes = append(changes, change{room: room, write: func(b *engine.Batch) error { return s.begin(b, room, p.participants[first].user(), callees) }})
 	}
 	return changes, failure
 }
@@ -140,13 +140,13 @@ func (s *service) isOver(call openCall, p presence) bool {
 }
 
 // calleesOf returns the people of a direct room who could join its call.
-func (s *service) calleesOf(room core.ID, p presence) (callees []core.ID, _ error) {
+func (s *service) calleesOf(room engine.ID, p presence) (callees []engine.ID, _ error) {
 	if r, err := s.engine.Store().Room(room); err != nil || !r.Direct {
 		return nil, err
 	}
-	members, err := s.engine.Store().Members(room, core.ID{}, core.MaxDirect)
+	members, err := s.engine.Store().Members(room, engine.ID{}, engine.MaxDirect)
 	for _, m := range members {
-		may, failed := rightsOf(s.engine, &core.Identity{User: m.ID}, room)
+		may, failed := rightsOf(s.engine, &engine.Identity{User: m.ID}, room)
 		if err = cmp.Or(err, failed); may.level != excluded && !m.Bot && !p.has(m.ID) {
 			callees = append(callees, m.ID)
 		}
@@ -154,10 +154,10 @@ func (s *service) calleesOf(room core.ID, p presence) (callees []core.ID, _ erro
 	return callees, err
 }
 
-func (s *service) begin(b *core.Batch, room, by core.ID, callees []core.ID) error {
+func (s *service) begin(b *engine.Batch, room, by engine.ID, callees []engine.ID) error {
 	r, err := b.Tx.Room(room)
 	if err != nil {
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
 	call := openCall{By: by}
 	for _, to := range callees {
@@ -167,19 +167,19 @@ func (s *service) begin(b *core.Batch, room, by core.ID, callees []core.ID) erro
 			call.Quiet = true
 		}
 	}
-	line := &core.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: call.Invited}
-	if call.ID, err = core.AppendEventLine(b, r, by, line); err != nil {
+	line := &engine.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: call.Invited}
+	if call.ID, err = engine.AppendEventLine(b, r, by, line); err != nil {
 		return err
 	}
 	if !r.Direct {
 		call.Answered = call.ID.Time()
 	}
-	return openCalls.SetIn(b, core.OfServer, room.String(), call)
+	return openCalls.SetIn(b, engine.OfServer, room.String(), call)
 }
 
-func (s *service) answer(b *core.Batch, room core.ID, call openCall, active []core.ID) error {
+func (s *service) answer(b *engine.Batch, room engine.ID, call openCall, active []engine.ID) error {
 	invited := call.Invited
-	call.Invited, call.Answered = nil, cmp.Or(call.Answered, core.Time(s.engine.Now().UnixMilli()))
+	call.Invited, call.Answered = nil, cmp.Or(call.Answered, engine.Time(s.engine.Now().UnixMilli()))
 	for _, user := range invited {
 		if slices.Contains(active, user) {
 			ratelimit.Refund(s.rings, ringPair{call.By, user})
@@ -187,31 +187,31 @@ func (s *service) answer(b *core.Batch, room core.ID, call openCall, active []co
 			call.Invited = append(call.Invited, user)
 		}
 	}
-	return openCalls.SetIn(b, core.OfServer, room.String(), call)
+	return openCalls.SetIn(b, engine.OfServer, room.String(), call)
 }
 
 // end removes a call's records, and completes its line if that still exists.
-func end(b *core.Batch, room core.ID, call openCall, activeAt time.Time) error {
+func end(b *engine.Batch, room engine.ID, call openCall, activeAt time.Time) error {
 	refused, err := allDeclined(b.Tx, room, call)
-	if err := cmp.Or(err, openCalls.RemoveIn(b, core.OfServer, room.String())); err != nil {
+	if err := cmp.Or(err, openCalls.RemoveIn(b, engine.OfServer, room.String())); err != nil {
 		return err
 	}
 	r, err := b.Tx.Room(room)
 	if err == nil && r.Direct {
-		err = lastClosed.SetIn(b, core.OfRoom(room), "", call.ID.String())
+		err = lastClosed.SetIn(b, engine.OfRoom(room), "", call.ID.String())
 	}
 	if err != nil {
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
-	decided, err := decisions.List(b.Tx, core.OfRoom(room))
+	decided, err := decisions.List(b.Tx, engine.OfRoom(room))
 	for i := 0; err == nil && i < len(decided); i++ {
-		err = decisions.RemoveIn(b, core.OfRoom(room), decided[i].Key)
+		err = decisions.RemoveIn(b, engine.OfRoom(room), decided[i].Key)
 	}
 	if err != nil {
 		return err
 	}
-	if line, err := b.Tx.Message(room, call.ID, core.ID{}); err != nil || line.Deleted {
-		return core.IgnoreNotFound(err)
+	if line, err := b.Tx.Message(room, call.ID, engine.ID{}); err != nil || line.Deleted {
+		return engine.IgnoreNotFound(err)
 	}
 	o := outcome{Event: "call", Ended: true, Missed: call.Answered == 0, Declined: refused}
 	if !o.Missed && !activeAt.IsZero() {

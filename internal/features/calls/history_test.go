@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
@@ -21,11 +21,11 @@ const (
 	lasted = ended + `,"seconds":`
 )
 
-func (w *world) setState(room core.ID, who person, state string) {
+func (w *world) setState(room engine.ID, who person, state string) {
 	w.livekit.With(room.String(), func(r fakelivekit.Room) { r[who.User.String()].State = state })
 }
 
-func (w *world) unread(who person, room core.ID) bool {
+func (w *world) unread(who person, room engine.ID) bool {
 	return !bytes.Contains(w.do(who, "GET /rooms/"+room.String()), []byte(`"unread":0`))
 }
 
@@ -48,10 +48,10 @@ func TestOneQuietLine(t *testing.T) {
 		if w.lines(w.tea, lasted+"60"); cyd.call().Count != 0 || w.device(w.cyd).frames != 0 || w.unread(w.cyd, w.tea) || line.User != w.bob.User {
 			t.Errorf("after the end: %+v, %+v", cyd.call(), line)
 		}
-		_, _, err := w.Post(t.Context(), w.bob.Identity, core.NewMessage{Room: w.tea, Body: eventline.CallBody, Data: eventline.CallData})
-		enginetest.Refusal(t, err, core.CodeForbidden)
-		_, _, err = w.ChangeMessage(t.Context(), w.bob.Identity, w.tea, line.ID, core.MessageChange{Data: "1"})
-		enginetest.Refusal(t, err, core.CodeForbidden)
+		_, _, err := w.Post(t.Context(), w.bob.Identity, engine.NewMessage{Room: w.tea, Body: eventline.CallBody, Data: eventline.CallData})
+		enginetest.Refusal(t, err, engine.CodeForbidden)
+		_, _, err = w.ChangeMessage(t.Context(), w.bob.Identity, w.tea, line.ID, engine.MessageChange{Data: "1"})
+		enginetest.Refusal(t, err, engine.CodeForbidden)
 	})
 }
 
@@ -87,7 +87,7 @@ func TestLineOutlastsErasureAndExport(t *testing.T) {
 		w.Succeeds(w.Storage.Export(t.Context(), &file, storage.ExportOptions{}))
 		copied := enginetest.New(t, t.TempDir(), storage.Options{})
 		w.Succeeds(copied.OpenStore().Import(t.Context(), &file, nil))
-		(&node{Node: copied.Start(core.Config{}), t: t}).lines(w.tea, lasted+"10")
+		(&node{Node: copied.Start(engine.Config{}), t: t}).lines(w.tea, lasted+"10")
 	})
 }
 
@@ -167,17 +167,17 @@ func TestDeletedLineStaysDeleted(t *testing.T) {
 
 func TestRinging(t *testing.T) {
 	for name, c := range map[string]struct {
-		then func(*world, core.ID)
+		then func(*world, engine.ID)
 		line string
 	}{
-		"answered": {func(w *world, room core.ID) {
+		"answered": {func(w *world, room engine.ID) {
 			w.join(room, w.bob)
 			w.poll(10)
 			w.livekit.Leave(room.String(), w.bob.User.String())
 		}, lasted + "10"},
-		"declined":  {func(w *world, room core.ID) { w.do(w.bob, "POST /rooms/"+room.String()+"/call/decline") }, missed + `,"declined":true`},
-		"cancelled": {func(w *world, room core.ID) { w.livekit.Leave(room.String(), w.ann.User.String()) }, missed},
-		"ignored":   {func(w *world, _ core.ID) { w.poll(44) }, missed},
+		"declined":  {func(w *world, room engine.ID) { w.do(w.bob, "POST /rooms/"+room.String()+"/call/decline") }, missed + `,"declined":true`},
+		"cancelled": {func(w *world, room engine.ID) { w.livekit.Leave(room.String(), w.ann.User.String()) }, missed},
+		"ignored":   {func(w *world, _ engine.ID) { w.poll(44) }, missed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, func(t *testing.T, w *world) {
@@ -239,7 +239,7 @@ func TestRingLimit(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		pair, group := w.direct(w.ann, w.bob.User), w.direct(w.ann, w.bob.User, w.cyd.User)
 		bob := w.device(w.bob)
-		call := func(room core.ID, rings bool, answering ...person) {
+		call := func(room engine.ID, rings bool, answering ...person) {
 			t.Helper()
 			w.join(room, w.ann)
 			w.poll(2)

@@ -5,7 +5,7 @@ import (
 	"crypto/rand"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -18,22 +18,22 @@ type MeetingLink struct {
 	URL string `json:"url"` // has at least 128 random bits
 }
 
-var errNoMeetings = &core.Error{Code: core.CodeConflict, Message: "this server has no meeting links: they need --meeting-url, without --livekit-url"}
+var errNoMeetings = &engine.Error{Code: engine.CodeConflict, Message: "this server has no meeting links: they need --meeting-url, without --livekit-url"}
 
-func startMeetings(e *core.Engine, template string) (stop func() error) {
-	core.Slot[meetingTemplate](e).Store(new(meetingTemplate(template)))
+func startMeetings(e *engine.Engine, template string) (stop func() error) {
+	engine.Slot[meetingTemplate](e).Store(new(meetingTemplate(template)))
 	feature.Offer(e, "meetings")
 	return func() error {
-		core.Slot[meetingTemplate](e).Store(nil)
+		engine.Slot[meetingTemplate](e).Store(nil)
 		return nil
 	}
 }
 
 func newMeeting(_ context.Context, c *feature.Call, _ feature.None) (MeetingLink, error) {
-	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightPost); err != nil {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightPost); err != nil {
 		return MeetingLink{}, err
 	}
-	template := core.Slot[meetingTemplate](c.Engine).Load()
+	template := engine.Slot[meetingTemplate](c.Engine).Load()
 	if template == nil {
 		return MeetingLink{}, errNoMeetings
 	}

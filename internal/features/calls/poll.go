@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -40,15 +40,15 @@ type participant struct {
 	agreed  level // the last level on which this node and LiveKit have agreed; excluded: none
 }
 
-func (p *participant) user() core.ID { return p.Session.User }
+func (p *participant) user() engine.ID { return p.Session.User }
 
 // has reports whether a user is connected or connecting, and may stay.
-func (p presence) has(user core.ID) bool {
+func (p presence) has(user engine.ID) bool {
 	return slices.ContainsFunc(p.participants, func(p participant) bool { return p.user() == user && p.allowed != excluded })
 }
 
 // active returns the participants whose media works, and who may stay.
-func (p presence) active() (users []core.ID) {
+func (p presence) active() (users []engine.ID) {
 	for i := range p.participants {
 		if p := &p.participants[i]; p.State == "ACTIVE" && p.allowed != excluded {
 			users = append(users, p.user())
@@ -58,14 +58,14 @@ func (p presence) active() (users []core.ID) {
 }
 
 // present returns the result of the last poll.
-func (s *service) present() map[core.ID]presence {
+func (s *service) present() map[engine.ID]presence {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.rooms
 }
 
 // hurry polls a room more often, because it is about to change.
-func (s *service) hurry(room core.ID) {
+func (s *service) hurry(room engine.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !room.IsZero() {
@@ -73,10 +73,10 @@ func (s *service) hurry(room core.ID) {
 	}
 }
 
-func (s *service) hurriedRooms() []core.ID {
+func (s *service) hurriedRooms() []engine.ID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.hurried, func(_ core.ID, until time.Time) bool { return time.Now().After(until) })
+	maps.DeleteFunc(s.hurried, func(_ engine.ID, until time.Time) bool { return time.Now().After(until) })
 	return slices.Collect(maps.Keys(s.hurried))
 }
 
@@ -122,7 +122,7 @@ func (s *service) pollAll() error {
 	} else if s.failures > 0 {
 		s.failures, s.backAt = 0, now
 	}
-	next := map[core.ID]presence{}
+	next := map[engine.ID]presence{}
 	for room, p := range s.rooms {
 		if err != nil && s.failures < maxFailures {
 			next[room] = p
@@ -130,10 +130,10 @@ func (s *service) pollAll() error {
 			next[room] = presence{sightings: p.sightings}
 		}
 	}
-	var listed []core.ID
+	var listed []engine.ID
 	for _, info := range rooms {
 		if rest, ours := strings.CutPrefix(info.Name, prefix); ours && prefix != "" {
-			if room, err := core.ParseID(rest); err == nil {
+			if room, err := engine.ParseID(rest); err == nil {
 				p := s.rooms[room]
 				p.sid, p.used = info.SID, p.used && (p.sid == info.SID || p.sid == "") // a hurried poll reads no SID
 				p.unread = true
@@ -146,7 +146,7 @@ func (s *service) pollAll() error {
 
 // pollRooms reads the participants of some rooms into next, which then becomes the present state. A room that
 // cannot be read keeps its participants, and delays no other.
-func (s *service) pollRooms(next map[core.ID]presence, rooms []core.ID) error {
+func (s *service) pollRooms(next map[engine.ID]presence, rooms []engine.ID) error {
 	prefix, err := s.prefix()
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func (s *service) pollRooms(next map[core.ID]presence, rooms []core.ID) error {
 	requests.SetLimit(maxRequests)
 	ctx, cancel := s.step()
 	defer cancel()
-	var read []core.ID
+	var read []engine.ID
 	for _, room := range rooms {
 		requests.Go(func() error {
 			list, err := s.livekit.listParticipants(ctx, prefix+room.String())
@@ -190,7 +190,7 @@ func (s *service) step() (context.Context, context.CancelFunc) {
 }
 
 // participantsOf opens the tickets of new participants, and keeps what is known of the others.
-func (s *service) participantsOf(room core.ID, list []participantInfo) []participant {
+func (s *service) participantsOf(room engine.ID, list []participantInfo) []participant {
 	known, all := s.rooms[room].participants, make([]participant, len(list))
 	for i, info := range list {
 		if at := slices.IndexFunc(known, func(p participant) bool { return p.SID == info.SID }); at >= 0 {

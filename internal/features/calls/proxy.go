@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -31,11 +31,11 @@ const (
 
 // prefixes has the start of this installation's room names in LiveKit, so that installations can share one.
 // If two nodes choose at once, one wins, and the sockets of the other reconnect.
-var prefixes = core.RecordType[string]{Name: "call.prefix" + core.RecordMaximum, Owner: lifecycle.Server}
+var prefixes = engine.RecordType[string]{Name: "call.prefix" + engine.RecordMaximum, Owner: lifecycle.Server}
 
 // prefix returns "" until the first call.
 func (s *service) prefix() (string, error) {
-	prefix, _, err := prefixes.Get(s.engine.Store(), core.OfServer, "")
+	prefix, _, err := prefixes.Get(s.engine.Store(), engine.OfServer, "")
 	return prefix, err
 }
 
@@ -43,11 +43,11 @@ func (s *service) ensurePrefix(ctx context.Context) (string, error) {
 	if prefix, err := s.prefix(); prefix != "" || err != nil {
 		return prefix, err
 	}
-	_, err := s.engine.Update(ctx, func(u *core.Update) error {
-		if _, found, err := prefixes.Get(u, core.OfServer, ""); found || err != nil {
+	_, err := s.engine.Update(ctx, func(u *engine.Update) error {
+		if _, found, err := prefixes.Get(u, engine.OfServer, ""); found || err != nil {
 			return err
 		}
-		return prefixes.Set(u, core.OfServer, "", "klatch-"+rand.Text()[:12]+"-")
+		return prefixes.Set(u, engine.OfServer, "", "klatch-"+rand.Text()[:12]+"-")
 	})
 	if err != nil {
 		return "", err
@@ -58,7 +58,7 @@ func (s *service) ensurePrefix(ctx context.Context) (string, error) {
 // seat is a user's place in a room of LiveKit.
 type seat struct {
 	ticket
-	room   core.ID // zero for a test call
+	room   engine.ID // zero for a test call
 	level  level
 	prefix string
 }
@@ -72,7 +72,7 @@ func (at *seat) roomName() string {
 	return at.prefix + at.room.String()
 }
 
-var errEnded = &core.Error{Code: core.CodeForbidden, Message: "this call has ended: start a new one in a few seconds"}
+var errEnded = &engine.Error{Code: engine.CodeForbidden, Message: "this call has ended: start a new one in a few seconds"}
 
 func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.Addr) error {
 	s, err := serviceOf(c.Engine)
@@ -82,7 +82,7 @@ func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.
 	c.Engine.CatchUp(r.Context())                  // a user whom another node has just removed would get in until the next poll
 	direct, err1 := directCallOf(c.Engine, c.Room) // first, so that a call that closes meanwhile outdates the ticket
 	may, err2 := s.admission(c.Who, c.Room)
-	if err = core.FirstError(c.Engine.CheckIdentity(c.Who), err1, err2); err != nil {
+	if err = engine.FirstError(c.Engine.CheckIdentity(c.Who), err1, err2); err != nil {
 		return err
 	}
 	query := r.URL.Query()
@@ -92,7 +92,7 @@ func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.
 		http.Error(w, errEnded.Message, http.StatusServiceUnavailable)
 		return nil
 	case may.level == excluded:
-		return &core.Error{Code: core.CodeForbidden, Message: may.detail}
+		return &engine.Error{Code: engine.CodeForbidden, Message: may.detail}
 	case direct.closed() || query.Has("previous") && query.Get("previous") < direct.previous:
 		return errEnded
 	case direct.overdue(s.present()[c.Room], c.Engine.Now()): // the next poll finds two people, or closes the call
@@ -119,7 +119,7 @@ func (s *service) upstreamRequest(r *http.Request) (*http.Request, int, error) {
 	path, status, header := validatePath, http.StatusOK, http.Header{"User-Agent": {r.UserAgent()}}
 	if strings.HasSuffix(r.URL.Path, signalPath) {
 		if !strings.EqualFold(r.Header.Get("Upgrade"), "websocket") {
-			return nil, 0, &core.Error{Code: core.CodeForbidden, Message: "this path needs a WebSocket: a proxy must pass on Upgrade and Connection"}
+			return nil, 0, &engine.Error{Code: engine.CodeForbidden, Message: "this path needs a WebSocket: a proxy must pass on Upgrade and Connection"}
 		}
 		path, status = signalPath, http.StatusSwitchingProtocols
 		header["Connection"], header["Upgrade"] = []string{"Upgrade"}, []string{"websocket"}
@@ -137,7 +137,7 @@ func (s *service) upstreamRequest(r *http.Request) (*http.Request, int, error) {
 func (s *service) forward(w http.ResponseWriter, r *http.Request, at *seat) error {
 	out, success, err1 := s.upstreamRequest(r)
 	metadata, err2 := s.tickets.seal(at.ticket, at.room)
-	err := core.FirstError(err1, err2)
+	err := engine.FirstError(err1, err2)
 	if err == nil {
 		at.prefix, err = s.ensurePrefix(r.Context())
 	}
@@ -163,14 +163,14 @@ func (s *service) forward(w http.ResponseWriter, r *http.Request, at *seat) erro
 	return nil
 }
 
-var errSockets = &core.Error{Code: core.CodeRateLimited, Message: "you have too many connections to calls: close other tabs", RetryAfter: recheckEvery}
+var errSockets = &engine.Error{Code: engine.CodeRateLimited, Message: "you have too many connections to calls: close other tabs", RetryAfter: recheckEvery}
 
 // reserveSocket counts a connection to LiveKit. close waits until it is released.
-func (s *service) reserveSocket(user core.ID) (release func(), _ error) {
+func (s *service) reserveSocket(user engine.ID) (release func(), _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ctx.Err() != nil {
-		return nil, core.ErrUnavailable
+		return nil, engine.ErrUnavailable
 	}
 	if s.sockets[user] >= maxSockets {
 		return nil, errSockets

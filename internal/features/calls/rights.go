@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
@@ -32,15 +32,15 @@ type rights struct {
 }
 
 // rightsOf returns what a user may do in a room's call. It holds for as long as they take part.
-func rightsOf(e *core.Engine, who *core.Identity, room core.ID) (rights, error) {
+func rightsOf(e *engine.Engine, who *engine.Identity, room engine.ID) (rights, error) {
 	// Those who may react are the members who are neither banned nor blocked, unless the room is archived.
-	switch r, err := e.Authorize(who, room, core.Right(core.ActReact)); {
-	case errors.Is(err, core.ErrNotFound):
-		return rights{excluded, "forbidden", core.ErrNotFound.Message}, nil
-	case err != nil && !core.Denied(err):
+	switch r, err := e.Authorize(who, room, engine.Right(engine.ActReact)); {
+	case errors.Is(err, engine.ErrNotFound):
+		return rights{excluded, "forbidden", engine.ErrNotFound.Message}, nil
+	case err != nil && !engine.Denied(err):
 		return rights{}, err
 	case r.Archived:
-		return rights{excluded, "archived", core.ErrArchived.Message}, nil
+		return rights{excluded, "archived", engine.ErrArchived.Message}, nil
 	case err != nil:
 		return rights{excluded, "forbidden", "you may not take part in this room's calls"}, nil
 	}
@@ -52,15 +52,15 @@ func rightsOf(e *core.Engine, who *core.Identity, room core.ID) (rights, error) 
 	case d == muted:
 		return rights{listener, muted, "a moderator has muted you in this call"}, nil
 	}
-	_, err := e.Authorize(who, room, core.RightPost)
-	if err != nil && core.Denied(err) {
+	_, err := e.Authorize(who, room, engine.RightPost)
+	if err != nil && engine.Denied(err) {
 		return rights{listener, "cannot_post", "only those who may post in this room can speak, or start a call"}, nil
 	}
 	return rights{level: speaker}, err
 }
 
 // admission is rightsOf with the rules that apply only when a user joins or starts a call.
-func (s *service) admission(who *core.Identity, room core.ID) (rights, error) {
+func (s *service) admission(who *engine.Identity, room engine.ID) (rights, error) {
 	r, err := rightsOf(s.engine, who, room)
 	if err != nil || r.level == excluded {
 		return r, err
@@ -78,7 +78,7 @@ func (s *service) admission(who *core.Identity, room core.ID) (rights, error) {
 			calls++
 		}
 	}
-	_, open, err := openCalls.Get(s.engine.Store(), core.OfServer, room.String())
+	_, open, err := openCalls.Get(s.engine.Store(), engine.OfServer, room.String())
 	switch count := len(present[room].participants); {
 	case count >= maxParticipants:
 		return rights{excluded, "full", fmt.Sprintf("the call is full: it has %d participants", maxParticipants)}, nil

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
@@ -50,7 +50,7 @@ func TestRightsApplyToMedia(t *testing.T) {
 				}
 				w.may(w.bob, c.want)
 				w.hangUp(w.tea)
-				if open, err := w.Store().Records(core.ID{}, "call.open"); err != nil || len(open) > 0 {
+				if open, err := w.Store().Records(engine.ID{}, "call.open"); err != nil || len(open) > 0 {
 					t.Errorf("the call stays open: %v, %v", open, err)
 				}
 			})
@@ -60,7 +60,7 @@ func TestRightsApplyToMedia(t *testing.T) {
 
 func TestOnlyTheEndedSessionLeaves(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
-		short := person{w.bob.Identity, w.SignToken(core.Claims{ID: w.TokenID(), Use: core.UseSession, User: w.bob.User, Expires: time.Now().Add(5 * time.Second)})}
+		short := person{w.bob.Identity, w.SignToken(engine.Claims{ID: w.TokenID(), Use: engine.UseSession, User: w.bob.User, Expires: time.Now().Add(5 * time.Second)})}
 		w.join(w.tea, short)
 		w.do(w.bob, "POST /logout")
 		w.poll(4)
@@ -72,7 +72,7 @@ func TestOnlyTheEndedSessionLeaves(t *testing.T) {
 
 func TestRenewedSessionStays(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
-		earlier := core.Claims{ID: w.bob.Token, Use: core.UseSession, User: w.bob.User, Expires: time.Now().Add(5 * time.Second)}
+		earlier := engine.Claims{ID: w.bob.Token, Use: engine.UseSession, User: w.bob.User, Expires: time.Now().Add(5 * time.Second)}
 		w.join(w.tea, person{w.bob.Identity, w.SignToken(earlier)})
 		w.poll(10)
 		w.may(w.bob, "speak")
@@ -84,7 +84,7 @@ func TestRenewedSessionStays(t *testing.T) {
 
 func TestSessionOfAnotherBackend(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
-		token, err := w.Vouch(core.ExternalUser{Username: "dan"})
+		token, err := w.Vouch(engine.ExternalUser{Username: "dan"})
 		w.Must(err)
 		dan := person{w.Identify(token), token}
 		w.do(dan, "POST /rooms/tea/join")
@@ -101,10 +101,10 @@ func TestTokensAndGuestsStayInTheirRooms(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		other := w.AddRoom("other", w.ann.Identity)
 		w.do(operator, `PATCH /admin/users/bob {"role":"guest"}`)
-		limited := func(scope core.TokenScope) person {
-			return person{token: w.SignToken(core.Claims{ID: w.TokenID(), Use: core.UseSession, User: w.ann.User, Expires: time.Now().Add(time.Hour), Scope: &scope})}
+		limited := func(scope engine.TokenScope) person {
+			return person{token: w.SignToken(engine.Claims{ID: w.TokenID(), Use: engine.UseSession, User: w.ann.User, Expires: time.Now().Add(time.Hour), Scope: &scope})}
 		}
-		for name, who := range map[string]person{"guest": w.bob, "read-only": limited(core.TokenScope{ReadOnly: true}), "room": limited(core.TokenScope{Rooms: []core.ID{w.tea}})} {
+		for name, who := range map[string]person{"guest": w.bob, "read-only": limited(engine.TokenScope{ReadOnly: true}), "room": limited(engine.TokenScope{Rooms: []engine.ID{w.tea}})} {
 			if own, err := w.tryJoin(who, w.tea), w.tryJoin(who, other); (own != nil) != (name == "read-only") || !strings.Contains(fmt.Sprint(err), "403") {
 				t.Errorf("%s: %v in their room, and %v in another", name, own, err)
 			}

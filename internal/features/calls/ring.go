@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Ring is what has become of a direct call for a user who was rung.
@@ -23,7 +23,7 @@ const MissedBody = "Missed call."
 
 // RingOf returns the state of a call for a user whom its line mentions. It ignores their preferences, and also
 // works on a node without LiveKit.
-func RingOf(e *core.Engine, line *core.Message, user core.ID) (Ring, error) {
+func RingOf(e *engine.Engine, line *engine.Message, user engine.ID) (Ring, error) {
 	var data struct{ Klatch outcome }
 	_ = json.Unmarshal(line.Data, &data) // an administrator can replace the data, and the end is then unknown
 	if data.Klatch.Missed && !data.Klatch.Declined {
@@ -32,9 +32,9 @@ func RingOf(e *core.Engine, line *core.Message, user core.ID) (Ring, error) {
 	if data.Klatch.Ended {
 		return Settled, nil
 	}
-	call, _, err1 := openCalls.Get(e.Store(), core.OfServer, line.Room.String())
+	call, _, err1 := openCalls.Get(e.Store(), engine.OfServer, line.Room.String())
 	d, err2 := decisionOf(e.Store(), line.Room, user)
-	s := core.Slot[service](e).Load()
+	s := engine.Slot[service](e).Load()
 	connecting := s != nil && s.present()[line.Room].has(user)
 	switch err := cmp.Or(err1, err2); {
 	case err != nil:

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
@@ -25,24 +25,24 @@ const (
 
 // CallChanged is the present state of a room's call.
 type CallChanged struct {
-	Type  string      `json:"type"` // call_changed
-	Room  core.ID     `json:"room"`
-	Count int         `json:"count" schema:"minimum=0"`            // of participants; 0: there is no call
-	Users []core.User `json:"users,omitempty" schema:"maxItems=5"` // the first five
-	ID    core.ID     `json:"id,omitzero"`                         // its message; absent for the first seconds
-	By    core.ID     `json:"by,omitzero"`                         // who started it
+	Type  string        `json:"type"` // call_changed
+	Room  engine.ID     `json:"room"`
+	Count int           `json:"count" schema:"minimum=0"`            // of participants; 0: there is no call
+	Users []engine.User `json:"users,omitempty" schema:"maxItems=5"` // the first five
+	ID    engine.ID     `json:"id,omitzero"`                         // its message; absent for the first seconds
+	By    engine.ID     `json:"by,omitzero"`                         // who started it
 	// Waiting lists the members of a direct room who have neither answered nor declined, for 45 seconds.
-	Waiting    []core.ID `json:"waiting,omitempty"`
-	Ring       bool      `json:"ring,omitempty"`       // the receiver's devices should ring now
-	Unanswered bool      `json:"unanswered,omitempty"` // nobody else has joined this direct call yet
-	Quiet      bool      `json:"quiet,omitempty"`      // somebody was not rung, because the caller has tried too often
-	Declined   bool      `json:"declined,omitempty"`   // everybody who was rung has declined
+	Waiting    []engine.ID `json:"waiting,omitempty"`
+	Ring       bool        `json:"ring,omitempty"`       // the receiver's devices should ring now
+	Unanswered bool        `json:"unanswered,omitempty"` // nobody else has joined this direct call yet
+	Quiet      bool        `json:"quiet,omitempty"`      // somebody was not rung, because the caller has tried too often
+	Declined   bool        `json:"declined,omitempty"`   // everybody who was rung has declined
 }
 
 // shownState is what the sessions of a room were last sent.
 type shownState struct {
-	core.LiveState
-	call core.ID
+	engine.LiveState
+	call engine.ID
 	next time.Time // before which it stays
 }
 
@@ -58,7 +58,7 @@ func (s *service) publish() error {
 	for room := range s.shown {
 		if len(s.rooms[room].active()) == 0 {
 			delete(s.shown, room)
-			core.SetLiveState(s.engine, room, core.LiveState{Notice: &CallChanged{Type: noticeType, Room: room}, Ended: true})
+			engine.SetLiveState(s.engine, room, engine.LiveState{Notice: &CallChanged{Type: noticeType, Room: room}, Ended: true})
 		}
 	}
 	for room, p := range s.rooms {
@@ -67,29 +67,29 @@ func (s *service) publish() error {
 			continue
 		}
 		if state, err := s.stateOf(room, p, open[room]); err != nil {
-			failure = core.IgnoreNotFound(err)
+			failure = engine.IgnoreNotFound(err)
 		} else if !reflect.DeepEqual(state, shown.LiveState) {
 			shown = shownState{LiveState: state, call: open[room].ID}
-			if sessions := s.engine.SessionsIn(room); sessions > core.PresenceLimit {
+			if sessions := s.engine.SessionsIn(room); sessions > engine.PresenceLimit {
 				shown.next = time.Now().Add(time.Duration(sessions) * pausePerSession)
 			}
 			s.shown[room] = shown
-			core.SetLiveState(s.engine, room, state)
+			engine.SetLiveState(s.engine, room, state)
 		}
 	}
 	return failure
 }
 
-func (s *service) stateOf(room core.ID, p presence, call openCall) (core.LiveState, error) {
+func (s *service) stateOf(room engine.ID, p presence, call openCall) (engine.LiveState, error) {
 	active := p.active()
 	users, err1 := s.engine.UsersOf(active[:min(len(active), shownUsers)])
 	waiting, rung, err2 := s.ringing(room, p, call)
 	refused, err3 := allDeclined(s.engine.Store(), room, call)
 	notice := CallChanged{
 		Type: noticeType, Room: room, Count: len(active), Users: users, ID: call.ID, By: call.By, Waiting: waiting, Quiet: call.Quiet,
-		Unanswered: call.Answered == 0 && slices.Equal(active, []core.ID{call.By}), Declined: refused,
+		Unanswered: call.Answered == 0 && slices.Equal(active, []engine.ID{call.By}), Declined: refused,
 	}
-	state, ring := core.LiveState{Notice: &notice, Personal: map[core.ID]any{}}, notice
+	state, ring := engine.LiveState{Notice: &notice, Personal: map[engine.ID]any{}}, notice
 	ring.Ring = true
 	for _, user := range rung {
 		state.Personal[user] = &ring
@@ -98,7 +98,7 @@ func (s *service) stateOf(room core.ID, p presence, call openCall) (core.LiveSta
 }
 
 // ringing returns the users for whom the caller waits, and those of them whose devices ring.
-func (s *service) ringing(room core.ID, p presence, call openCall) (waiting, rung []core.ID, _ error) {
+func (s *service) ringing(room engine.ID, p presence, call openCall) (waiting, rung []engine.ID, _ error) {
 	if len(call.Invited) == 0 {
 		return nil, nil, nil
 	}
@@ -125,7 +125,7 @@ func (s *service) ringing(room core.ID, p presence, call openCall) (waiting, run
 
 // Call is a room's call as the caller sees it.
 type Call struct {
-	ID           core.ID           `json:"id,omitzero"` // its message; absent without a call
+	ID           engine.ID         `json:"id,omitzero"` // its message; absent without a call
 	Participants []CallParticipant `json:"participants"`
 	// Removed lists up to 100 members whom a moderator has removed. Only moderators see it.
 	Removed []CallParticipant `json:"removed,omitempty"`
@@ -143,9 +143,9 @@ type Call struct {
 
 // CallParticipant is a user in a call.
 type CallParticipant struct {
-	User         core.User `json:"user"`
-	Muted        bool      `json:"muted,omitempty"`        // by a moderator
-	Restrictable bool      `json:"restrictable,omitempty"` // the caller may mute or remove them
+	User         engine.User `json:"user"`
+	Muted        bool        `json:"muted,omitempty"`        // by a moderator
+	Restrictable bool        `json:"restrictable,omitempty"` // the caller may mute or remove them
 }
 
 func show(_ context.Context, c *feature.Call, _ feature.None) (Call, error) {
@@ -154,25 +154,25 @@ func show(_ context.Context, c *feature.Call, _ feature.None) (Call, error) {
 		return Call{}, err
 	}
 	p, me := s.present()[c.Room], c.Who.User
-	call, _, err1 := openCalls.Get(c.Engine.Store(), core.OfServer, c.Room.String())
-	decided, err2 := decisions.List(c.Engine.Store(), core.OfRoom(c.Room))
+	call, _, err1 := openCalls.Get(c.Engine.Store(), engine.OfServer, c.Room.String())
+	decided, err2 := decisions.List(c.Engine.Store(), engine.OfRoom(c.Room))
 	may, err3 := s.admission(c.Who, c.Room)
 	_, rung, err4 := s.ringing(c.Room, p, call)
 	direct, err5 := directCallOf(c.Engine, c.Room)
 	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil {
 		return Call{}, err
 	}
-	_, err = c.Engine.Authorize(c.Who, c.Room, core.RightModerate)
-	moderates, kinds := err == nil, map[core.ID]string{}
-	var gone []core.ID
+	_, err = c.Engine.Authorize(c.Who, c.Room, engine.RightModerate)
+	moderates, kinds := err == nil, map[engine.ID]string{}
+	var gone []engine.ID
 	for _, d := range decided {
-		if user, _ := core.ParseID(d.Key); d.Value.Call == call.ID {
+		if user, _ := engine.ParseID(d.Key); d.Value.Call == call.ID {
 			if kinds[user] = d.Value.Kind; moderates && d.Value.Kind == removed && len(gone) < maxParticipants {
 				gone = append(gone, user)
 			}
 		}
 	}
-	describe := func(ids []core.ID) ([]CallParticipant, error) {
+	describe := func(ids []engine.ID) ([]CallParticipant, error) {
 		users, err := c.Engine.UsersIn(c.Who, c.Room, ids)
 		list := make([]CallParticipant, len(users))
 		for i, u := range users {

@@ -10,32 +10,32 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // ticket says how a participant was admitted. It is their metadata in LiveKit, which the other participants
 // receive. So it is encrypted.
 type ticket struct {
-	Session  core.Claims
+	Session  engine.Claims
 	Address  netip.Addr
 	Node     string
-	At       core.Time
+	At       engine.Time
 	Previous *string // the room's lastClosed at that time; nil from a node of v0.5.0
 	Bound    bool    // the client names Previous in each connection, so it cannot enter a later call
 }
 
-func newTicket(e *core.Engine, who *core.Identity, address netip.Addr) ticket {
-	return ticket{Session: core.SessionOf(who), Address: address, Node: e.Store().Origin().String(), At: core.Time(e.Now().UnixMilli())}
+func newTicket(e *engine.Engine, who *engine.Identity, address netip.Addr) ticket {
+	return ticket{Session: engine.SessionOf(who), Address: address, Node: e.Store().Origin().String(), At: engine.Time(e.Now().UnixMilli())}
 }
 
 // ended reports whether the session is over, or its address is banned.
-func (t *ticket) ended(e *core.Engine) bool {
+func (t *ticket) ended(e *engine.Engine) bool {
 	_, banned := e.AddressBan(t.Address)
 	return banned || t.expired(e) || e.Refuses(t.Session.Identity())
 }
 
 // expired reports whether the token has expired, and its session was not renewed since the admission.
-func (t *ticket) expired(e *core.Engine) bool {
+func (t *ticket) expired(e *engine.Engine) bool {
 	now := e.Now()
 	if t.Session.Expires.IsZero() || now.Before(t.Session.Expires) {
 		return false
@@ -44,7 +44,7 @@ func (t *ticket) expired(e *core.Engine) bool {
 	if err != nil {
 		return true
 	}
-	return !slices.ContainsFunc(list, func(s core.SignIn) bool { return s.ID == t.Session.ID && now.Before(s.Expires.Std()) })
+	return !slices.ContainsFunc(list, func(s engine.SignIn) bool { return s.ID == t.Session.ID && now.Before(s.Expires.Std()) })
 }
 
 // sealer encrypts tickets with a key that all nodes derive from LiveKit's secret.
@@ -62,13 +62,13 @@ func newSealer(secret string) (s sealer, _ error) {
 	return s, err
 }
 
-func (s sealer) seal(t ticket, room core.ID) (string, error) {
+func (s sealer) seal(t ticket, room engine.ID) (string, error) {
 	text, err := json.Marshal(t)
 	return base64.RawURLEncoding.EncodeToString(s.aead.Seal(nil, nil, text, room[:])), err
 }
 
 // open returns the zero ticket, which admits nobody, unless a node has admitted this participant to this room.
-func (s sealer) open(p *participantInfo, room core.ID) (t ticket) {
+func (s sealer) open(p *participantInfo, room engine.ID) (t ticket) {
 	text, err := base64.RawURLEncoding.DecodeString(p.Metadata)
 	if err == nil {
 		text, err = s.aead.Open(nil, nil, text, room[:])

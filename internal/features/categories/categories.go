@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -29,8 +29,8 @@ const (
 )
 
 var (
-	names   = core.RecordType[[]CategoryName]{Name: "category.list", Owner: lifecycle.Server}
-	places  = core.RecordType[string]{Name: "category.room", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room}, Limit: maxRooms}
+	names   = engine.RecordType[[]CategoryName]{Name: "category.list", Owner: lifecycle.Server}
+	places  = engine.RecordType[string]{Name: "category.room", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room}, Limit: maxRooms}
 	validID = regexp.MustCompile(`^[a-z0-9-]{1,16}$`)
 )
 
@@ -51,8 +51,8 @@ var Feature = feature.Feature{
 		Example: `{"category":""}`, Handler: feature.Handle(place),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(core.Prompt, noticeType, noticeSummary, names, notice[[]CategoryName]),
-		feature.Notify(core.Prompt, noticeType, noticeSummary, places, notice[string]),
+		feature.Notify(engine.Prompt, noticeType, noticeSummary, names, notice[[]CategoryName]),
+		feature.Notify(engine.Prompt, noticeType, noticeSummary, places, notice[string]),
 	},
 }
 
@@ -70,7 +70,7 @@ type CategoryNames struct {
 // Category is a category with those of its rooms that the user is in.
 type Category struct {
 	CategoryName
-	Rooms []core.ID `json:"rooms"`
+	Rooms []engine.ID `json:"rooms"`
 }
 
 // CategoryList is a user's categories in their order.
@@ -88,50 +88,50 @@ type CategoriesChanged struct {
 	Type string `json:"type"` // categories_changed
 }
 
-func notice[T any](core.Record[T], bool) *CategoriesChanged { return &CategoriesChanged{noticeType} }
+func notice[T any](engine.Record[T], bool) *CategoriesChanged { return &CategoriesChanged{noticeType} }
 
 func has(all []CategoryName, id string) bool {
 	return slices.ContainsFunc(all, func(c CategoryName) bool { return c.ID == id })
 }
 
 // placements has the category of each sorted room.
-var placements = core.Derived[map[core.ID]string]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (map[core.ID]string, error) {
+var placements = engine.Derived[map[engine.ID]string]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[engine.ID]string, error) {
 	marks.Add(e, places.Subject(e))
-	stored, err := places.List(e.Store(), core.OfServer)
-	placed := make(map[core.ID]string, len(stored))
+	stored, err := places.List(e.Store(), engine.OfServer)
+	placed := make(map[engine.ID]string, len(stored))
 	for _, p := range stored {
-		room, _ := core.ParseID(p.Key)
+		room, _ := engine.ParseID(p.Key)
 		placed[room] = p.Value
 	}
 	return placed, err
 }}
 
 // placedRooms returns a user's rooms by category, in order of ID.
-func placedRooms(e *core.Engine, user core.ID) (map[string][]core.ID, error) {
+func placedRooms(e *engine.Engine, user engine.ID) (map[string][]engine.ID, error) {
 	store := e.Store()
-	placed, err1 := placements.Get(e, core.ID{})
-	joined, err2 := store.RoomsOf(user, core.ID{}, len(placed)+1)
+	placed, err1 := placements.Get(e, engine.ID{})
+	joined, err2 := store.RoomsOf(user, engine.ID{}, len(placed)+1)
 	if len(joined) > len(placed) {
-		joined, err2 = core.Each(slices.SortedFunc(maps.Keys(placed), core.ID.Compare), func(room core.ID) (core.Membership, error) {
+		joined, err2 = engine.Each(slices.SortedFunc(maps.Keys(placed), engine.ID.Compare), func(room engine.ID) (engine.Membership, error) {
 			role, err := store.Role(room, user)
-			if err == nil && role != core.RoleNone {
+			if err == nil && role != engine.RoleNone {
 				_, err = store.Room(room)
 			}
-			return core.Membership{Room: room, Role: role}, err
+			return engine.Membership{Room: room, Role: role}, err
 		})
 	}
-	rooms := map[string][]core.ID{}
+	rooms := map[string][]engine.ID{}
 	for _, m := range joined {
-		if category, ok := placed[m.Room]; ok && m.Role != core.RoleNone {
+		if category, ok := placed[m.Room]; ok && m.Role != engine.RoleNone {
 			rooms[category] = append(rooms[category], m.Room)
 		}
 	}
-	return rooms, core.FirstError(err1, err2)
+	return rooms, engine.FirstError(err1, err2)
 }
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (CategoryList, error) {
 	l, store := CategoryList{[]Category{}}, c.Engine.Store()
-	all, _, err := names.Get(store, core.OfServer, "")
+	all, _, err := names.Get(store, engine.OfServer, "")
 	if err != nil || len(all) == 0 {
 		return l, err
 	}
@@ -142,7 +142,7 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (CategoryList, err
 	admin := c.Engine.Administers(c.Who) == nil
 	for _, name := range all {
 		if admin || len(rooms[name.ID]) > 0 {
-			l.Items = append(l.Items, Category{name, append([]core.ID{}, rooms[name.ID]...)})
+			l.Items = append(l.Items, Category{name, append([]engine.ID{}, rooms[name.ID]...)})
 		}
 	}
 	return l, nil
@@ -160,43 +160,43 @@ func setNames(ctx context.Context, c *feature.Call, in CategoryNames) (none feat
 			return none, feature.Invalid("id", "malformed", "each category needs its own id: up to 16 of a-z, 0-9 and -")
 		}
 		in.Items[i].Name = strings.TrimSpace(item.Name)
-		if err := core.CheckText("name", in.Items[i].Name, 1, maxName); err != nil {
+		if err := engine.CheckText("name", in.Items[i].Name, 1, maxName); err != nil {
 			return none, err
 		}
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
-		return core.FirstError(prune(u, in.Items), names.Set(u, core.OfServer, "", in.Items))
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		return engine.FirstError(prune(u, in.Items), names.Set(u, engine.OfServer, "", in.Items))
 	})
 }
 
 // prune removes the places whose category or room is gone.
-func prune(u *core.Update, all []CategoryName) error {
-	placed, err := places.List(u, core.OfServer)
+func prune(u *engine.Update, all []CategoryName) error {
+	placed, err := places.List(u, engine.OfServer)
 	for i := 0; err == nil && i < len(placed); i++ {
-		room, _ := core.ParseID(placed[i].Key)
+		room, _ := engine.ParseID(placed[i].Key)
 		if _, err = u.Room(room); err != nil || !has(all, placed[i].Value) {
-			err = core.FirstError(core.IgnoreNotFound(err), places.Remove(u, core.OfServer, placed[i].Key))
+			err = engine.FirstError(engine.IgnoreNotFound(err), places.Remove(u, engine.OfServer, placed[i].Key))
 		}
 	}
 	return err
 }
 
-var errDirect = &core.Error{Code: core.CodeConflict, Message: "a direct room has no category"}
+var errDirect = &engine.Error{Code: engine.CodeConflict, Message: "a direct room has no category"}
 
 func place(ctx context.Context, c *feature.Call, in RoomCategory) (feature.None, error) {
-	return feature.None{}, c.Update(ctx, func(u *core.Update) error {
+	return feature.None{}, c.Update(ctx, func(u *engine.Update) error {
 		room, err1 := u.Room(c.Room)
-		all, _, err2 := names.Get(u, core.OfServer, "")
-		switch err := core.FirstError(err1, err2); {
+		all, _, err2 := names.Get(u, engine.OfServer, "")
+		switch err := engine.FirstError(err1, err2); {
 		case err != nil:
 			return err
 		case room.Direct:
 			return errDirect
 		case in.Category == "":
-			return places.Remove(u, core.OfServer, c.Room.String())
+			return places.Remove(u, engine.OfServer, c.Room.String())
 		case !has(all, in.Category):
 			return feature.Invalid("category", "unknown", "there is no such category")
 		}
-		return core.FirstError(prune(u, all), places.Set(u, core.OfServer, c.Room.String(), in.Category))
+		return engine.FirstError(prune(u, all), places.Set(u, engine.OfServer, c.Room.String(), in.Category))
 	})
 }

@@ -5,31 +5,31 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 func TestCategories(t *testing.T) {
-	n := enginetest.Open(t, core.Config{})
+	n := enginetest.Open(t, engine.Config{})
 	ada, bob := n.AddAdmin("ada"), n.AddUser("bob")
 	shared, hers := n.AddRoom("shared", ada, bob), n.AddRoom("hers", ada)
 	set := func(items ...CategoryName) error {
 		_, err := setNames(t.Context(), &feature.Call{Engine: n.Engine, Who: ada}, CategoryNames{items})
 		return err
 	}
-	put := func(room core.ID, category string) error {
+	put := func(room engine.ID, category string) error {
 		_, err := place(t.Context(), &feature.Call{Engine: n.Engine, Who: ada, Room: room}, RoomCategory{category})
 		return err
 	}
-	sees := func(who *core.Identity, want string, errs ...error) {
+	sees := func(who *engine.Identity, want string, errs ...error) {
 		t.Helper()
 		l, err := list(t.Context(), &feature.Call{Engine: n.Engine, Who: who}, feature.None{})
 		got := ""
 		for _, c := range l.Items {
 			got += fmt.Sprint(c.Name, len(c.Rooms))
 		}
-		if err = core.FirstError(append(errs, err)...); err != nil || got != want {
+		if err = engine.FirstError(append(errs, err)...); err != nil || got != want {
 			t.Fatalf("got %q, not %q: %v", got, want, err)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -17,8 +17,8 @@ const scheduleDays = 3
 
 // LastBackup is the newest backup that any node has reported.
 type LastBackup struct {
-	At   core.Time `json:"at"`
-	Node string    `json:"node"`
+	At   engine.Time `json:"at"`
+	Node string      `json:"node"`
 }
 
 // backupRecord is stored. v0.6.0 writes only LastBackup.
@@ -28,7 +28,7 @@ type backupRecord struct {
 	Days      int  `json:"days,omitempty"`      // in UTC, with a backup, since the last pause above BackupGap
 }
 
-var lastBackup = core.RecordType[backupRecord]{Name: "server.backup", Owner: lifecycle.Server}
+var lastBackup = engine.RecordType[backupRecord]{Name: "server.backup", Owner: lifecycle.Server}
 
 // next returns the record after another backup.
 func (r backupRecord) next(backup LastBackup) backupRecord {
@@ -46,12 +46,12 @@ func (r backupRecord) next(backup LastBackup) backupRecord {
 }
 
 // NoteBackup records that a backup of this node is complete.
-func NoteBackup(ctx context.Context, e *core.Engine) (core.Receipt, error) {
+func NoteBackup(ctx context.Context, e *engine.Engine) (engine.Receipt, error) {
 	return changeBackups(ctx, e, func(r backupRecord) backupRecord { return r.next(backupNow(e)) })
 }
 
 // NoteScheduledBackup is NoteBackup for a backup that is known to be one of a schedule.
-func NoteScheduledBackup(ctx context.Context, e *core.Engine) (core.Receipt, error) {
+func NoteScheduledBackup(ctx context.Context, e *engine.Engine) (engine.Receipt, error) {
 	return changeBackups(ctx, e, func(r backupRecord) backupRecord {
 		r.Scheduled = true
 		return r.next(backupNow(e))
@@ -59,17 +59,17 @@ func NoteScheduledBackup(ctx context.Context, e *core.Engine) (core.Receipt, err
 }
 
 // ForgetBackupSchedule records that no more backups are expected.
-func ForgetBackupSchedule(ctx context.Context, e *core.Engine) (core.Receipt, error) {
+func ForgetBackupSchedule(ctx context.Context, e *engine.Engine) (engine.Receipt, error) {
 	return changeBackups(ctx, e, func(r backupRecord) backupRecord { return backupRecord{LastBackup: r.LastBackup} })
 }
 
-func backupNow(e *core.Engine) LastBackup {
-	return LastBackup{core.Time(e.Now().UnixMilli()), e.Store().Origin().String()}
+func backupNow(e *engine.Engine) LastBackup {
+	return LastBackup{engine.Time(e.Now().UnixMilli()), e.Store().Origin().String()}
 }
 
-func changeBackups(ctx context.Context, e *core.Engine, change func(backupRecord) backupRecord) (core.Receipt, error) {
-	return e.Write(ctx, func(b *core.Batch) error {
-		r, _, err := lastBackup.GetOf(b.Tx, core.ID{}, "")
+func changeBackups(ctx context.Context, e *engine.Engine, change func(backupRecord) backupRecord) (engine.Receipt, error) {
+	return e.Write(ctx, func(b *engine.Batch) error {
+		r, _, err := lastBackup.GetOf(b.Tx, engine.ID{}, "")
 		if err != nil {
 			return err
 		}
@@ -77,13 +77,13 @@ func changeBackups(ctx context.Context, e *core.Engine, change func(backupRecord
 		if r.At == 0 { // there never was a backup
 			return nil
 		}
-		return lastBackup.SetIn(b, core.OfServer, "", r)
+		return lastBackup.SetIn(b, engine.OfServer, "", r)
 	})
 }
 
 // NewestBackup returns what NoteBackup has recorded last; nil if nothing.
-func NewestBackup(e *core.Engine) (*LastBackup, error) {
-	r, found, err := lastBackup.GetOf(e.Store(), core.ID{}, "")
+func NewestBackup(e *engine.Engine) (*LastBackup, error) {
+	r, found, err := lastBackup.GetOf(e.Store(), engine.ID{}, "")
 	if !found {
 		return nil, err
 	}
@@ -91,8 +91,8 @@ func NewestBackup(e *core.Engine) (*LastBackup, error) {
 }
 
 // OverdueBackup returns the newest backup if another one should have followed it by now, or else nil.
-func OverdueBackup(e *core.Engine, now time.Time) (*LastBackup, error) {
-	r, _, err := lastBackup.GetOf(e.Store(), core.ID{}, "")
+func OverdueBackup(e *engine.Engine, now time.Time) (*LastBackup, error) {
+	r, _, err := lastBackup.GetOf(e.Store(), engine.ID{}, "")
 	if err != nil || !r.Scheduled || now.Sub(r.At.Std()) <= BackupGap {
 		return nil, err
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 func TestWhichBackupsAreASchedule(t *testing.T) {
@@ -23,7 +23,7 @@ func TestWhichBackupsAreASchedule(t *testing.T) {
 	} {
 		var r backupRecord
 		for _, hour := range c.hours {
-			r = r.next(LastBackup{At: core.Time(time.Date(2027, 1, 1, 3+hour, 17, 0, 0, time.UTC).UnixMilli())})
+			r = r.next(LastBackup{At: engine.Time(time.Date(2027, 1, 1, 3+hour, 17, 0, 0, time.UTC).UnixMilli())})
 		}
 		if r.Scheduled != c.want {
 			t.Errorf("%s: %+v", name, r)

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // hexColor also matches without the #, which a shell takes for a comment.
@@ -18,7 +18,7 @@ func normalColor(text string) (string, error) {
 	}
 	match := hexColor.FindStringSubmatch(text)
 	if match == nil {
-		return "", core.InvalidField(settingColor, "malformed", "color must be three or six hexadecimal digits, such as #0b6b57")
+		return "", engine.InvalidField(settingColor, "malformed", "color must be three or six hexadecimal digits, such as #0b6b57")
 	}
 	d := match[1]
 	if len(d) == 3 {

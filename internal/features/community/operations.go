@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -72,27 +72,27 @@ func changeSettings(ctx context.Context, c *feature.Call, in CommunityChange) (o
 }
 
 func removeLogo(ctx context.Context, c *feature.Call, _ feature.None) (out CommunitySettings, err error) {
-	if c.Receipt, err = SetLogo(ctx, c.Engine, c.Who, core.StoredFile{}); err != nil {
+	if c.Receipt, err = SetLogo(ctx, c.Engine, c.Who, engine.StoredFile{}); err != nil {
 		return out, err
 	}
 	return Settings(c.Engine)
 }
 
-func removeAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out core.User, err error) {
-	out, c.Receipt, err = SetAvatar(ctx, c.Engine, c.Who, core.StoredFile{})
+func removeAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out engine.User, err error) {
+	out, c.Receipt, err = SetAvatar(ctx, c.Engine, c.Who, engine.StoredFile{})
 	return out, err
 }
 
-func removeRoomAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
-	out, c.Receipt, err = SetRoomAvatar(ctx, c.Engine, c.Who, c.Room, core.StoredFile{})
+func removeRoomAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out engine.RoomView, err error) {
+	out, c.Receipt, err = SetRoomAvatar(ctx, c.Engine, c.Who, c.Room, engine.StoredFile{})
 	return out, err
 }
 
 // emojiList is all custom emoji, in order of name.
 type emojiList feature.WholeList[CustomEmoji]
 
-func sharedEmoji(e *core.Engine, _ *core.Identity) []core.Subject {
-	return []core.Subject{core.EmojiVersions.Subject(e)}
+func sharedEmoji(e *engine.Engine, _ *engine.Identity) []engine.Subject {
+	return []engine.Subject{engine.EmojiVersions.Subject(e)}
 }
 
 func listEmoji(_ context.Context, c *feature.Call, _ feature.None) (emojiList, error) {
@@ -105,5 +105,5 @@ func (l *emojiList) Rows() [][]string {
 }
 
 func removeEmoji(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return c.Done(SetEmoji(ctx, c.Engine, c.Who, c.Path["emoji_name"], core.StoredFile{}))
+	return c.Done(SetEmoji(ctx, c.Engine, c.Who, c.Path["emoji_name"], engine.StoredFile{}))
 }

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
@@ -64,12 +64,12 @@ type CommunityChange struct {
 
 // Settings returns the community's settings. It checks no rights: all but CommunityProfile is for
 // administrators.
-func Settings(e *core.Engine) (c CommunitySettings, err error) {
+func Settings(e *engine.Engine) (c CommunitySettings, err error) {
 	c.Registration, c.CreateRooms, c.MentionEveryone = string(e.Registration()), allowEveryone, allowEveryone
 	c.Email = email.Enabled(e)
 	for key, field := range map[string]*string{
 		settingName: &c.Name, settingContact: &c.Contact, settingLogo: &c.Logo, settingColor: &c.Color,
-		core.SettingCreateRooms: &c.CreateRooms, core.SettingMentionEveryone: &c.MentionEveryone,
+		engine.SettingCreateRooms: &c.CreateRooms, engine.SettingMentionEveryone: &c.MentionEveryone,
 	} {
 		value, err := e.Setting(key)
 		if err != nil {
@@ -84,9 +84,9 @@ func Settings(e *core.Engine) (c CommunitySettings, err error) {
 }
 
 // ChangeCommunity changes settings of the community.
-func ChangeCommunity(ctx context.Context, e *core.Engine, who *core.Identity, c CommunityChange) (core.Receipt, error) {
+func ChangeCommunity(ctx context.Context, e *engine.Engine, who *engine.Identity, c CommunityChange) (engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
 	var changes [][2]string
 	for _, s := range []struct {
@@ -96,7 +96,7 @@ func ChangeCommunity(ctx context.Context, e *core.Engine, who *core.Identity, c 
 		only  string // of a rule: its value other than the default
 	}{
 		{settingName, c.Name, maxCommunityName, ""}, {settingContact, c.Contact, maxContact, ""},
-		{core.SettingCreateRooms, c.CreateRooms, 0, "admins"}, {core.SettingMentionEveryone, c.MentionEveryone, 0, "moderators"},
+		{engine.SettingCreateRooms, c.CreateRooms, 0, "admins"}, {engine.SettingMentionEveryone, c.MentionEveryone, 0, "moderators"},
 	} {
 		if s.value == nil {
 			continue
@@ -106,23 +106,23 @@ func ChangeCommunity(ctx context.Context, e *core.Engine, who *core.Identity, c 
 		case s.only != "" && value == allowEveryone:
 			value = ""
 		case s.only != "" && value != s.only:
-			return core.Receipt{}, core.InvalidField(s.key, "unknown", fmt.Sprintf("%s must be %s or %s", s.key, allowEveryone, s.only))
+			return engine.Receipt{}, engine.InvalidField(s.key, "unknown", fmt.Sprintf("%s must be %s or %s", s.key, allowEveryone, s.only))
 		}
-		if err := core.CheckText(s.key, value, 0, max(s.limit, len(s.only))); err != nil {
-			return core.Receipt{}, err
+		if err := engine.CheckText(s.key, value, 0, max(s.limit, len(s.only))); err != nil {
+			return engine.Receipt{}, err
 		}
 		changes = append(changes, [2]string{s.key, value})
 	}
 	if c.Color != nil {
 		color, err := normalColor(*c.Color)
 		if err != nil {
-			return core.Receipt{}, err
+			return engine.Receipt{}, err
 		}
 		changes = append(changes, [2]string{settingColor, color})
 	}
-	return e.Manage(ctx, who, core.WriteOverhead+core.MaxRecordValue, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead+engine.MaxRecordValue, func(b *engine.Batch) error {
 		for _, c := range changes {
-			if err := setText(b, core.Settings, c[0], c[1]); err != nil {
+			if err := setText(b, engine.Settings, c[0], c[1]); err != nil {
 				return err
 			}
 		}
@@ -132,51 +132,51 @@ func ChangeCommunity(ctx context.Context, e *core.Engine, who *core.Identity, c 
 
 // setText sets a record of the server, or removes it if value is empty. It writes nothing if the record
 // has that value.
-func setText(b *core.Batch, t core.RecordType[string], key, value string) error {
-	old, _, err := t.GetOf(b.Tx, core.ID{}, key)
+func setText(b *engine.Batch, t engine.RecordType[string], key, value string) error {
+	old, _, err := t.GetOf(b.Tx, engine.ID{}, key)
 	switch {
 	case err != nil || old == value:
 		return err
 	case value == "":
-		return t.RemoveIn(b, core.OfServer, key)
+		return t.RemoveIn(b, engine.OfServer, key)
 	}
-	return t.SetIn(b, core.OfServer, key, value)
+	return t.SetIn(b, engine.OfServer, key, value)
 }
 
 // SetLogo sets the community's logo, or removes it if its hash is zero.
-func SetLogo(ctx context.Context, e *core.Engine, who *core.Identity, image core.StoredFile) (core.Receipt, error) {
-	return setImage(ctx, e, who, core.Settings, settingLogo, image, func(*core.Batch) error { return nil })
+func SetLogo(ctx context.Context, e *engine.Engine, who *engine.Identity, image engine.StoredFile) (engine.Receipt, error) {
+	return setImage(ctx, e, who, engine.Settings, settingLogo, image, func(*engine.Batch) error { return nil })
 }
 
 // Logo returns the community's logo. Without one the error matches ErrNotFound.
-func Logo(e *core.Engine) (core.FileHash, error) {
-	return AvatarOf(e, imageOwner(core.Settings, settingLogo))
+func Logo(e *engine.Engine) (engine.FileHash, error) {
+	return AvatarOf(e, imageOwner(engine.Settings, settingLogo))
 }
 
-func imageOwner(t core.RecordType[string], key string) core.ID {
-	return core.DerivedID("image", t.Name+"/"+key)
+func imageOwner(t engine.RecordType[string], key string) engine.ID {
+	return engine.DerivedID("image", t.Name+"/"+key)
 }
 
 // setImage sets or removes an image of the server, and the record with its version.
-func setImage(ctx context.Context, e *core.Engine, who *core.Identity, t core.RecordType[string], key string, image core.StoredFile, check func(*core.Batch) error) (core.Receipt, error) {
+func setImage(ctx context.Context, e *engine.Engine, who *engine.Identity, t engine.RecordType[string], key string, image engine.StoredFile, check func(*engine.Batch) error) (engine.Receipt, error) {
 	err := e.Administers(who)
-	level, version := core.DurableMajority, ""
+	level, version := engine.DurableMajority, ""
 	if err == nil && !image.Hash.IsZero() {
-		level, err = e.SecureFiles([]core.StoredFile{image})
+		level, err = e.SecureFiles([]engine.StoredFile{image})
 		version = hex.EncodeToString(image.Hash[:6])
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-		old, _, err := t.GetOf(b.Tx, core.ID{}, key)
-		if err = core.FirstError(err, check(b)); err != nil || old == version {
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		old, _, err := t.GetOf(b.Tx, engine.ID{}, key)
+		if err = engine.FirstError(err, check(b)); err != nil || old == version {
 			return err
 		}
-		if err := b.Append(&core.Event{Kind: core.KindAvatarSet, User: imageOwner(t, key), Payload: &core.AvatarSet{Hash: image.Hash, Size: image.Size, By: who.User}}); err != nil {
+		if err := b.Append(&engine.Event{Kind: engine.KindAvatarSet, User: imageOwner(t, key), Payload: &engine.AvatarSet{Hash: image.Hash, Size: image.Size, By: who.User}}); err != nil {
 			return err
 		}
 		return setText(b, t, key, version)
 	})
-	return core.AtMost(receipt, level), err
+	return engine.AtMost(receipt, level), err
 }

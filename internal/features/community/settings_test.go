@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -13,10 +13,10 @@ func TestSettings(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	root, ann := enginetest.As(x.Root), enginetest.As(x.Ann)
 	x.Do(root, "adminChangeCommunity", `{"name":" Chess \n club ","create_rooms":"admins"}`)
-	x.Refused(ann, "createRoom", `{"name":"mine"}`, core.CodeForbidden)
-	x.Refused(ann, "adminChangeCommunity", `{"name":"Mine"}`, core.CodeForbidden)
+	x.Refused(ann, "createRoom", `{"name":"mine"}`, engine.CodeForbidden)
+	x.Refused(ann, "adminChangeCommunity", `{"name":"Mine"}`, engine.CodeForbidden)
 	for _, bad := range []string{`{"name":"Go club","create_rooms":"moderators"}`, `{"name":"` + strings.Repeat("x", 61) + `"}`} {
-		x.Refused(root, "adminChangeCommunity", bad, core.CodeInvalidField)
+		x.Refused(root, "adminChangeCommunity", bad, engine.CodeInvalidField)
 	}
 	x.Shows(root, "adminGetCommunity", `"name":"Chess club"`, true)
 	x.Do(root, "adminChangeCommunity", `{"name":"","create_rooms":"everyone"}`)
@@ -26,9 +26,9 @@ func TestSettings(t *testing.T) {
 
 func TestChangesOfDifferentSettingsMerge(t *testing.T) {
 	t.Parallel()
-	a, b := enginetest.Open(t, core.Config{}), enginetest.Open(t, core.Config{})
-	a.Succeeds(community.ChangeCommunity(t.Context(), a.Engine, core.TheOperator, community.CommunityChange{Name: new("Chess")}))
-	b.Succeeds(community.ChangeCommunity(t.Context(), b.Engine, core.TheOperator, community.CommunityChange{Contact: new("Ada")}))
+	a, b := enginetest.Open(t, engine.Config{}), enginetest.Open(t, engine.Config{})
+	a.Succeeds(community.ChangeCommunity(t.Context(), a.Engine, engine.TheOperator, community.CommunityChange{Name: new("Chess")}))
+	b.Succeeds(community.ChangeCommunity(t.Context(), b.Engine, engine.TheOperator, community.CommunityChange{Contact: new("Ada")}))
 	a.Learn(b)
 	b.Learn(a)
 	for _, n := range []*enginetest.Node{a, b} {
@@ -47,10 +47,10 @@ func TestColor(t *testing.T) {
 	}
 	x.Do(root, "adminChangeCommunity", `{"color":"#000000"}`)
 	for _, bad := range []string{"red", "#", "#12345", "#0b6b57ff", "#fff;color:red", `#fff\n#000`} {
-		x.Refused(root, "adminChangeCommunity", `{"name":"Other","color":"`+bad+`"}`, core.CodeInvalidField)
+		x.Refused(root, "adminChangeCommunity", `{"name":"Other","color":"`+bad+`"}`, engine.CodeInvalidField)
 	}
 	x.Shows(root, "adminGetCommunity", "Other", false)
-	x.Refused(enginetest.As(x.Ann), "adminChangeCommunity", `{"color":"#fff"}`, core.CodeForbidden)
+	x.Refused(enginetest.As(x.Ann), "adminChangeCommunity", `{"color":"#fff"}`, engine.CodeForbidden)
 
 	// A client of an earlier release sends every setting that it knows.
 	x.Do(root, "adminChangeCommunity", `{"name":"Chess","contact":"","create_rooms":"admins","mention_everyone":"everyone"}`)

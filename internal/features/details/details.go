@@ -5,7 +5,7 @@ package details
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
 	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/jsonout"
@@ -19,12 +19,12 @@ const (
 
 // PageDetails is what belongs to the messages of a page, as the reader may see it.
 type PageDetails struct {
-	Polls       map[core.ID]polls.Poll               `json:"polls,omitempty"`                            // a Poll by message id
-	Previews    map[core.ID]*linkpreview.LinkPreview `json:"previews,omitempty"`                         // a LinkPreview by message id
-	PreviewsOff bool                                 `json:"previews_off,omitempty" schema:"const=true"` // the page has links, but the server shows no previews
-	Quotes      []core.Message                       `json:"quotes,omitempty"`                           // parents of replies that are not on the page, and linked messages
-	Users       []core.User                          `json:"users,omitempty"`                            // the authors of quotes, and for each message up to 20 mentioned members and 3 participants of its thread
-	Omitted     []core.ID                            `json:"omitted,omitempty"`                          // messages whose details did not fit: request them singly
+	Polls       map[engine.ID]polls.Poll               `json:"polls,omitempty"`                            // a Poll by message id
+	Previews    map[engine.ID]*linkpreview.LinkPreview `json:"previews,omitempty"`                         // a LinkPreview by message id
+	PreviewsOff bool                                   `json:"previews_off,omitempty" schema:"const=true"` // the page has links, but the server shows no previews
+	Quotes      []engine.Message                       `json:"quotes,omitempty"`                           // parents of replies that are not on the page, and linked messages
+	Users       []engine.User                          `json:"users,omitempty"`                            // the authors of quotes, and for each message up to 20 mentioned members and 3 participants of its thread
+	Omitted     []engine.ID                            `json:"omitted,omitempty"`                          // messages whose details did not fit: request them singly
 }
 
 // AppendJSON implements jsonout.Appender.
@@ -51,28 +51,28 @@ func (d *PageDetails) AppendJSON(b []byte) ([]byte, error) {
 		return append(b, "{}"...), nil
 	}
 	b[start] = '{'
-	return append(b, '}'), core.FirstError(errs[:]...)
+	return append(b, '}'), engine.FirstError(errs[:]...)
 }
 
 type collector struct {
 	PageDetails
-	engine *core.Engine
-	who    *core.Identity
-	room   core.ID
+	engine *engine.Engine
+	who    *engine.Identity
+	room   engine.ID
 	bytes  int
-	quoted map[core.MessageRef]bool
-	named  map[core.ID]bool
+	quoted map[engine.MessageRef]bool
+	named  map[engine.ID]bool
 }
 
 // Read returns the details of a page, in order of ID, of a room that the caller may read. If not all fit,
 // the newest messages get theirs.
-func Read(e *core.Engine, who *core.Identity, room core.ID, page []*core.Outline) (*PageDetails, error) {
-	c := collector{engine: e, who: who, room: room, quoted: map[core.MessageRef]bool{}, named: map[core.ID]bool{}}
-	c.Polls, c.Previews = map[core.ID]polls.Poll{}, map[core.ID]*linkpreview.LinkPreview{}
+func Read(e *engine.Engine, who *engine.Identity, room engine.ID, page []*engine.Outline) (*PageDetails, error) {
+	c := collector{engine: e, who: who, room: room, quoted: map[engine.MessageRef]bool{}, named: map[engine.ID]bool{}}
+	c.Polls, c.Previews = map[engine.ID]polls.Poll{}, map[engine.ID]*linkpreview.LinkPreview{}
 	for _, m := range slices.Backward(page) {
 		quotes := m.Links
-		if !m.ReplyTo.IsZero() && !slices.ContainsFunc(page, func(o *core.Outline) bool { return o.ID == m.ReplyTo }) {
-			quotes = append(slices.Clip(quotes), core.MessageRef{Room: room, Message: m.ReplyTo})
+		if !m.ReplyTo.IsZero() && !slices.ContainsFunc(page, func(o *engine.Outline) bool { return o.ID == m.ReplyTo }) {
+			quotes = append(slices.Clip(quotes), engine.MessageRef{Room: room, Message: m.ReplyTo})
 		}
 		switch {
 		case len(quotes) == 0 && len(m.Mentions) == 0 && len(m.Participants) == 0 && !m.HasLink && !m.HasData:
@@ -88,7 +88,7 @@ func Read(e *core.Engine, who *core.Identity, room core.ID, page []*core.Outline
 }
 
 // add adds the details of one message.
-func (c *collector) add(m *core.Outline, quotes []core.MessageRef) error {
+func (c *collector) add(m *engine.Outline, quotes []engine.MessageRef) error {
 	if err := c.addPoll(m); err != nil {
 		return err
 	}
@@ -104,20 +104,20 @@ func (c *collector) add(m *core.Outline, quotes []core.MessageRef) error {
 	return c.addUsers(c.room, m.Participants...)
 }
 
-func (c *collector) addPoll(m *core.Outline) error {
+func (c *collector) addPoll(m *engine.Outline) error {
 	if !m.HasData {
 		return nil
 	}
 	p, err := polls.Of(c.engine, c.who, c.room, m.ID)
 	if err != nil {
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
 	c.Polls[m.ID] = p
 	c.bytes += pagesize.Of(&p)
 	return nil
 }
 
-func (c *collector) addPreview(m *core.Outline) error {
+func (c *collector) addPreview(m *engine.Outline) error {
 	if !m.HasLink || c.PreviewsOff {
 		return nil
 	}
@@ -133,14 +133,14 @@ func (c *collector) addPreview(m *core.Outline) error {
 	return nil
 }
 
-func (c *collector) addQuotes(refs []core.MessageRef) error {
+func (c *collector) addQuotes(refs []engine.MessageRef) error {
 	for _, ref := range refs {
 		if c.quoted[ref] {
 			continue
 		}
 		c.quoted[ref] = true
 		m, err := c.engine.Message(c.who, ref.Room, ref.Message)
-		if core.Denied(err) {
+		if engine.Denied(err) {
 			continue
 		}
 		if err != nil {
@@ -159,7 +159,7 @@ func (c *collector) addQuotes(refs []core.MessageRef) error {
 }
 
 // addMentioned leaves out former members, whom a guest may not know.
-func (c *collector) addMentioned(room core.ID, users []core.ID) error {
+func (c *collector) addMentioned(room engine.ID, users []engine.ID) error {
 	for _, user := range users[:min(len(users), maxMentioned)] {
 		if c.named[user] {
 			continue
@@ -168,7 +168,7 @@ func (c *collector) addMentioned(room core.ID, users []core.ID) error {
 		if err != nil {
 			return err
 		}
-		if role == core.RoleNone {
+		if role == engine.RoleNone {
 			continue
 		}
 		if err := c.addUsers(room, user); err != nil {
@@ -178,12 +178,12 @@ func (c *collector) addMentioned(room core.ID, users []core.ID) error {
 	return nil
 }
 
-func (c *collector) addUsers(room core.ID, users ...core.ID) error {
+func (c *collector) addUsers(room engine.ID, users ...engine.ID) error {
 	for _, user := range users {
 		if c.named[user] {
 			continue
 		}
-		shown, err := c.engine.UsersIn(c.who, room, []core.ID{user})
+		shown, err := c.engine.UsersIn(c.who, room, []engine.ID{user})
 		if err != nil {
 			return err
 		}

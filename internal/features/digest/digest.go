@@ -28,7 +28,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -45,15 +45,15 @@ const (
 
 // progress is what a user has been sent.
 type progress struct {
-	Until core.Time `json:"until,omitzero"` // covers all earlier messages
-	Key   string    `json:"key"`            // of the link to unsubscribe
+	Until engine.Time `json:"until,omitzero"` // covers all earlier messages
+	Key   string      `json:"key"`            // of the link to unsubscribe
 }
 
-var sent = core.RecordType[progress]{Name: "digest.sent", Owner: lifecycle.User}
+var sent = engine.RecordType[progress]{Name: "digest.sent", Owner: lifecycle.User}
 
 // startService sends digests while this node is elected, until stop is called.
-func startService(e *core.Engine, _ feature.Settings) (stop func() error, err error) {
-	m := core.Slot[email.Mailer](e).Load()
+func startService(e *engine.Engine, _ feature.Settings) (stop func() error, err error) {
+	m := engine.Slot[email.Mailer](e).Load()
 	if m == nil || m.DigestEvery <= 0 {
 		return nil, nil
 	}
@@ -63,14 +63,14 @@ func startService(e *core.Engine, _ feature.Settings) (stop func() error, err er
 }
 
 type sweep struct {
-	*core.Engine
+	*engine.Engine
 	mailer *email.Mailer
 	rule   *notify.Rule
 	leads  func() bool
 }
 
 // Sweep sends the digests that are due. leads reports whether this node may, and has its peers' events.
-func Sweep(ctx context.Context, e *core.Engine, m *email.Mailer, leads func() bool) error {
+func Sweep(ctx context.Context, e *engine.Engine, m *email.Mailer, leads func() bool) error {
 	if !leads() {
 		return nil
 	}
@@ -90,7 +90,7 @@ func Sweep(ctx context.Context, e *core.Engine, m *email.Mailer, leads func() bo
 }
 
 // serve sends a user's digest, if one is due.
-func (s *sweep) serve(ctx context.Context, user core.ID) error {
+func (s *sweep) serve(ctx context.Context, user engine.ID) error {
 	to, err := email.Of(s.Store(), user)
 	if err != nil || to.Verified == 0 {
 		return err
@@ -99,24 +99,24 @@ func (s *sweep) serve(ctx context.Context, user core.ID) error {
 	wanted, err2 := Wanted(s.Store(), user)
 	last, _, err3 := sent.GetOf(s.Store(), user, "")
 	until := s.Now().Add(-s.mailer.DigestEvery / sweeps)
-	if err := core.FirstError(err1, err2, err3); err != nil || !wanted || until.Sub(last.Until.Std()) < s.mailer.DigestEvery {
+	if err := engine.FirstError(err1, err2, err3); err != nil || !wanted || until.Sub(last.Until.Std()) < s.mailer.DigestEvery {
 		return err
 	}
-	next := progress{core.Time(until.UnixMilli()), cmp.Or(last.Key, rand.Text())}
-	since := max(last.Until, to.Verified, next.Until-core.Time(maxAge.Milliseconds()))
+	next := progress{engine.Time(until.UnixMilli()), cmp.Or(last.Key, rand.Text())}
+	since := max(last.Until, to.Verified, next.Until-engine.Time(maxAge.Milliseconds()))
 	found, err := (&search{sweep: s, user: me, since: since, until: next.Until}).missed(ctx)
 	if err != nil || len(found.items) == 0 {
 		return err
 	}
-	list, err := s.list(&core.Identity{User: user}, found.items)
+	list, err := s.list(&engine.Identity{User: user}, found.items)
 	if err != nil || !s.leads() {
 		return err
 	}
-	if left, err := providers.MayHaveLeft(s.Engine, user); err != nil || left || s.Refuses(&core.Identity{User: user}) {
+	if left, err := providers.MayHaveLeft(s.Engine, user); err != nil || left || s.Refuses(&engine.Identity{User: user}) {
 		return err
 	}
 	if err := s.advance(ctx, user, last, next); err != nil {
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
 	token := tokenPrefix + user.String() + next.Key
 	err = s.mailer.Mail(ctx, to, email.Letter{
@@ -133,12 +133,12 @@ func (s *sweep) serve(ctx context.Context, user core.ID) error {
 }
 
 // advance replaces a user's progress. It returns ErrNotFound if another node has changed it.
-func (s *sweep) advance(ctx context.Context, user core.ID, from, to progress) error {
-	_, err := s.Update(ctx, func(u *core.Update) error {
+func (s *sweep) advance(ctx context.Context, user engine.ID, from, to progress) error {
+	_, err := s.Update(ctx, func(u *engine.Update) error {
 		if stored, _, err := sent.GetOf(u, user, ""); err != nil || stored != from {
-			return core.FirstError(err, core.ErrNotFound)
+			return engine.FirstError(err, engine.ErrNotFound)
 		}
-		return sent.Set(u, core.OfUser(user), "", to)
+		return sent.Set(u, engine.OfUser(user), "", to)
 	})
 	return err
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -131,7 +131,7 @@ func TestUnconfirmedDigestIsNotRepeated(t *testing.T) {
 
 func TestEmojiAndForwards(t *testing.T) {
 	x, _, after := digestsOfBob(t)
-	link := func(author *core.Identity, room core.ID, text string) string {
+	link := func(author *engine.Identity, room engine.ID, text string) string {
 		return "https://chat.example.org/#/room/" + room.String() + "/" + x.AddPost(author, room, text).ID.String()
 	}
 	check := func(body, want string) {
@@ -162,8 +162,8 @@ func TestCalls(t *testing.T) {
 	room, err := x.Store().Room(x.IDIn(x.Do(enginetest.As(x.Bob), "openDirectRoom", `{"users":["ann"]}`)))
 	x.Must(err)
 	for _, outcome := range []string{`"missed":true`, `"seconds":60`} {
-		_, err := x.WriteSized(t.Context(), core.WriteOverhead, func(b *core.Batch) error {
-			line, err := core.AppendEventLine(b, room, x.Ann.User, &core.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: []core.ID{x.Bob.User}})
+		_, err := x.WriteSized(t.Context(), engine.WriteOverhead, func(b *engine.Batch) error {
+			line, err := engine.AppendEventLine(b, room, x.Ann.User, &engine.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: []engine.ID{x.Bob.User}})
 			return errors.Join(err, b.SetData(room.ID, line, `{"klatch":{"event":"call","ended":true,`+outcome+`}}`))
 		})
 		x.Must(err)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/seen"
@@ -64,12 +64,12 @@ func (s *selection) sortForReading() {
 // search finds what one user has missed from since to before until.
 type search struct {
 	*sweep
-	user         core.User
-	since, until core.Time
+	user         engine.User
+	since, until engine.Time
 
 	saw     seen.Set
-	blocked core.BlockSet
-	threads map[core.ID][]core.ID // by room; nil if the store has no index of them
+	blocked engine.BlockSet
+	threads map[engine.ID][]engine.ID // by room; nil if the store has no index of them
 }
 
 func (s *search) missed(ctx context.Context) (selection, error) {
@@ -89,7 +89,7 @@ func (s *search) missed(ctx context.Context) (selection, error) {
 	var all selection
 	for _, room := range rooms {
 		found, err := s.missedIn(room)
-		if err := core.FirstError(core.IgnoreNotFound(err), ctx.Err()); err != nil { // it may be deleted by now
+		if err := engine.FirstError(engine.IgnoreNotFound(err), ctx.Err()); err != nil { // it may be deleted by now
 			return selection{}, err
 		}
 		all.items = append(all.items, found.items...)
@@ -102,20 +102,20 @@ func (s *search) missed(ctx context.Context) (selection, error) {
 }
 
 // activeRooms returns the user's rooms that have new messages, in order.
-func (s *search) activeRooms(ctx context.Context) ([]core.ID, error) {
-	var rooms []core.ID
-	err := s.EachRoomOf(ctx, s.user.ID, func(m core.Membership) error {
+func (s *search) activeRooms(ctx context.Context) ([]engine.ID, error) {
+	var rooms []engine.ID
+	err := s.EachRoomOf(ctx, s.user.ID, func(m engine.Membership) error {
 		last, err := s.Store().Last(m.Room)
 		if err == nil && last.Time() >= s.since {
 			rooms = append(rooms, m.Room)
 		}
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	})
-	slices.SortFunc(rooms, core.ID.Compare)
+	slices.SortFunc(rooms, engine.ID.Compare)
 	return rooms, err
 }
 
-func (s *search) missedIn(id core.ID) (selection, error) {
+func (s *search) missedIn(id engine.ID) (selection, error) {
 	room, err := s.Store().Room(id)
 	if err != nil {
 		return selection{}, err
@@ -145,12 +145,12 @@ func (s *search) missedIn(id core.ID) (selection, error) {
 }
 
 // ifMissed returns a message if it would notify the user now, and otherwise nil.
-func (s *search) ifMissed(r *core.ThreadReader, id core.ID) (*notify.Subject, error) {
+func (s *search) ifMissed(r *engine.ThreadReader, id engine.ID) (*notify.Subject, error) {
 	m, err := s.rule.Load(notify.News{Room: r.Room.ID, Message: id, At: id.Time()})
 	if err != nil || m == nil {
 		return nil, err
 	}
-	if !s.saw.IsUnread(r, &m.Content, core.ID{}) { // the rule knows only the markers
+	if !s.saw.IsUnread(r, &m.Content, engine.ID{}) { // the rule knows only the markers
 		return nil, nil
 	}
 	m.Thread, m.ThreadOnly, m.Reminder = m.Content.ReplyTo, m.Content.ThreadOnly, true
@@ -162,7 +162,7 @@ func (s *search) ifMissed(r *core.ThreadReader, id core.ID) (*notify.Subject, er
 }
 
 // decide is the rule, except that it says which calls were missed. It leaves out an answered call between two.
-func (s *sweep) decide(m *notify.Subject, user core.ID) (notify.Reason, error) {
+func (s *sweep) decide(m *notify.Subject, user engine.ID) (notify.Reason, error) {
 	if m.Content.Event == "call" {
 		ring, err := calls.RingOf(s.Engine, &m.Content, user)
 		if err != nil || ring == calls.Settled && m.InRoom.Members <= 2 {
@@ -175,8 +175,8 @@ func (s *sweep) decide(m *notify.Subject, user core.ID) (notify.Reason, error) {
 	return s.rule.Decide(m, user)
 }
 
-func (s *search) rankOf(r *core.ThreadReader, m *notify.Subject) rank {
-	mentioned := core.MentionsUser(&m.Content, s.user.ID)
+func (s *search) rankOf(r *engine.ThreadReader, m *notify.Subject) rank {
+	mentioned := engine.MentionsUser(&m.Content, s.user.ID)
 	switch {
 	case mentioned && (m.Content.Event != "" || s.isNamedIn(m.Content.Body)):
 		return named

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -27,8 +27,8 @@ func expect(t *testing.T, digest string, want ...string) {
 }
 
 // reply posts to a thread of the room tea, and not to its timeline.
-func reply(t *testing.T, x *enginetest.Team, author *core.Identity, root core.ID, body string) core.ID {
-	m, _, err := x.Post(t.Context(), author, core.NewMessage{Room: x.Tea, ReplyTo: root, ThreadOnly: true, Body: body})
+func reply(t *testing.T, x *enginetest.Team, author *engine.Identity, root engine.ID, body string) engine.ID {
+	m, _, err := x.Post(t.Context(), author, engine.NewMessage{Room: x.Tea, ReplyTo: root, ThreadOnly: true, Body: body})
 	x.Must(err)
 	return m.ID
 }
@@ -76,15 +76,15 @@ func TestFollowedThreads(t *testing.T) {
 
 func checkFollowedThreads(t *testing.T, crowds bool) {
 	x, _, after := digestsOfBob(t)
-	thread := func(author *core.Identity) core.ID { return x.AddPost(author, x.Tea, "root").ID }
+	thread := func(author *engine.Identity) engine.ID { return x.AddPost(author, x.Tea, "root").ID }
 	own, joined, followed, unfollowed, other := thread(x.Bob), thread(x.Ann), thread(x.Ann), thread(x.Bob), thread(x.Ann)
 	if crowds {
-		for _, root := range []core.ID{own, joined, followed, unfollowed, other} {
+		for _, root := range []engine.ID{own, joined, followed, unfollowed, other} {
 			_, err := x.Delete(t.Context(), x.Ann, x.Tea, reply(t, x, x.Ann, root, "@room by mistake"))
 			x.Must(err)
 		}
 	}
-	for root, follow := range map[core.ID]bool{followed: true, unfollowed: false} {
+	for root, follow := range map[engine.ID]bool{followed: true, unfollowed: false} {
 		_, err := x.FollowThread(t.Context(), x.Bob, x.Tea, root, follow)
 		x.Must(err)
 	}
@@ -96,7 +96,7 @@ func checkFollowedThreads(t *testing.T, crowds bool) {
 	reply(t, x, x.Ann, joined, "joined")
 	reply(t, x, x.Ann, unfollowed, "unfollowed")
 	reply(t, x, x.Ann, other, "other")
-	_, _, err = x.Post(t.Context(), x.Ann, core.NewMessage{Room: x.Tea, ReplyTo: followed, Body: "followed, also in the room"})
+	_, _, err = x.Post(t.Context(), x.Ann, engine.NewMessage{Room: x.Tea, ReplyTo: followed, Body: "followed, also in the room"})
 	x.Must(err)
 	expect(t, after(2*time.Hour), "own", "joined", "followed, also in the room")
 

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"regexp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -20,7 +20,7 @@ const (
 // tokenPattern matches the user's ID and their key.
 var tokenPattern = regexp.MustCompile(tokenPrefix + `(\w{26})(\w+)`)
 
-var unsubscribed = core.RecordType[bool]{Name: "digest.off", Owner: lifecycle.User, Personal: true}
+var unsubscribed = engine.RecordType[bool]{Name: "digest.off", Owner: lifecycle.User, Personal: true}
 
 // Feature is the feature. Its endpoint is the one-click URL of RFC 8058.
 var Feature = feature.Feature{
@@ -31,7 +31,7 @@ var Feature = feature.Feature{
 		Method: "PUT", Path: "/me/digest", Example: `{"enabled":false}`, Handler: feature.Handle(set),
 	}},
 	Endpoints: []feature.Endpoint{{Prefix: pathPrefix, Token: tokenPattern, MaxBody: 4 << 10, Page: pageFragment, Find: find, Serve: unsubscribe}},
-	PersonalData: func(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+	PersonalData: func(_ context.Context, e *engine.Engine, user engine.ID) (any, error) {
 		wanted, err := Wanted(e.Store(), user)
 		return DigestSetting{wanted}, err
 	},
@@ -43,7 +43,7 @@ type DigestSetting struct {
 }
 
 // Wanted reports whether a user has left digests on.
-func Wanted(from core.Reader, user core.ID) (bool, error) {
+func Wanted(from engine.Reader, user engine.ID) (bool, error) {
 	off, _, err := unsubscribed.GetOf(from, user, "")
 	return !off, err
 }
@@ -52,36 +52,36 @@ func set(ctx context.Context, c *feature.Call, in DigestSetting) (feature.None, 
 	return c.Done(store(ctx, c.Engine, c.Who.User, in.Enabled))
 }
 
-func store(ctx context.Context, e *core.Engine, user core.ID, enabled bool) (core.Receipt, error) {
-	return e.Update(ctx, func(u *core.Update) error {
+func store(ctx context.Context, e *engine.Engine, user engine.ID, enabled bool) (engine.Receipt, error) {
+	return e.Update(ctx, func(u *engine.Update) error {
 		if wanted, err := Wanted(u, user); err != nil || !wanted && !enabled {
 			return err // repeating a link adds nothing to the log
 		}
-		return unsubscribed.Set(u, core.OfUser(user), "", !enabled)
+		return unsubscribed.Set(u, engine.OfUser(user), "", !enabled)
 	})
 }
 
 // flipped converts between a user and the endpoint's object. They differ, so that requests with a
 // forwarded link do not count against the user's own rate limit.
-func flipped(id core.ID) core.ID {
+func flipped(id engine.ID) engine.ID {
 	id[len(id)-1] ^= 0xFF
 	return id
 }
 
-func find(e *core.Engine, token string) (core.ID, error) {
+func find(e *engine.Engine, token string) (engine.ID, error) {
 	parts := tokenPattern.FindStringSubmatch(token)
 	if parts == nil {
-		return core.ID{}, core.ErrNotFound
+		return engine.ID{}, engine.ErrNotFound
 	}
-	user, _ := core.ParseID(parts[1]) // the zero ID has no key
+	user, _ := engine.ParseID(parts[1]) // the zero ID has no key
 	p, _, err := sent.GetOf(e.Store(), user, "")
 	if err == nil && subtle.ConstantTimeCompare([]byte(p.Key), []byte(parts[2])) != 1 {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	return flipped(user), err
 }
 
-func unsubscribe(ctx context.Context, e *core.Engine, object core.ID, _ http.Header, _ []byte) error {
+func unsubscribe(ctx context.Context, e *engine.Engine, object engine.ID, _ http.Header, _ []byte) error {
 	_, err := store(ctx, e, flipped(object), false)
 	return err
 }

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/text/markup"
 )
@@ -14,7 +14,7 @@ import (
 const maxExcerpt = 300 // characters
 
 // list returns the lines of all items.
-func (s *sweep) list(reader *core.Identity, items []item) (string, error) {
+func (s *sweep) list(reader *engine.Identity, items []item) (string, error) {
 	var list strings.Builder
 	for _, m := range items {
 		entry, err := s.entry(reader, m.Subject)
@@ -38,7 +38,7 @@ func (s *selection) count() string {
 }
 
 // entry returns the lines of one message.
-func (s *sweep) entry(reader *core.Identity, m *notify.Subject) (string, error) {
+func (s *sweep) entry(reader *engine.Identity, m *notify.Subject) (string, error) {
 	content := m.Content
 	quoted := ""
 	if comment, original, ok := notify.SplitForward(content.Body, s.mailer.PageURL); ok {
@@ -55,7 +55,7 @@ func (s *sweep) entry(reader *core.Identity, m *notify.Subject) (string, error) 
 
 // quotation returns the original of a forward. It returns "" alike for one that is missing and one that
 // the reader may not see.
-func (s *sweep) quotation(reader *core.Identity, original core.MessageRef) string {
+func (s *sweep) quotation(reader *engine.Identity, original engine.MessageRef) string {
 	m, err := s.Message(reader, original.Room, original.Message)
 	if err != nil || m.Deleted {
 		return ""
@@ -63,19 +63,19 @@ func (s *sweep) quotation(reader *core.Identity, original core.MessageRef) strin
 	room, err1 := s.Store().Room(original.Room)
 	author, err2 := s.authorOf(reader, &m)
 	blocked, err3 := s.Store().Blocked(reader.User, m.User)
-	if core.FirstError(err1, err2, err3) != nil || blocked {
+	if engine.FirstError(err1, err2, err3) != nil || blocked {
 		return ""
 	}
 	return fmt.Sprintf(">> %s\n>> %s\n", heading(author, room), excerpt(&m))
 }
 
-func (s *sweep) authorOf(reader *core.Identity, m *core.Message) (core.User, error) {
-	shown, err := s.UsersIn(reader, m.Room, []core.ID{m.User})
-	return append(shown, core.User{})[0], err // the account may not have arrived yet
+func (s *sweep) authorOf(reader *engine.Identity, m *engine.Message) (engine.User, error) {
+	shown, err := s.UsersIn(reader, m.Room, []engine.ID{m.User})
+	return append(shown, engine.User{})[0], err // the account may not have arrived yet
 }
 
 // heading begins with the username, which nobody else can choose.
-func heading(author core.User, room core.Room) string {
+func heading(author engine.User, room engine.Room) string {
 	text := "@" + cmp.Or(author.Username, "?")
 	if author.DisplayName != "" {
 		text += " (" + author.DisplayName + ")"
@@ -86,7 +86,7 @@ func heading(author core.User, room core.Room) string {
 	return oneLine(text)
 }
 
-func excerpt(m *core.Message) string {
+func excerpt(m *engine.Message) string {
 	text := markup.Summary(m.Body, maxExcerpt)
 	for _, f := range m.Files {
 		text += " [" + f.Name + "]"
@@ -97,7 +97,7 @@ func excerpt(m *core.Message) string {
 // oneLine keeps a user's text from looking like a line of the server's.
 func oneLine(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
-	short := core.ShownText(text, maxExcerpt)
+	short := engine.ShownText(text, maxExcerpt)
 	if len(short) < len(text) {
 		short += "…"
 	}

@@ -7,18 +7,18 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // Address is the address of an account. The zero value is none.
 type Address struct {
-	Address  string    `json:"address"`            // in lower case: what is compared, hashed and indexed
-	Spelling string    `json:"spelling,omitempty"` // if its local part has capitals
-	Verified core.Time `json:"verified_at,omitzero"`
-	Language string    `json:"language,omitempty"` // of its mail
-	Source   string    `json:"source,omitempty"`   // empty: the account has chosen it, or an earlier release has stored it
+	Address  string      `json:"address"`            // in lower case: what is compared, hashed and indexed
+	Spelling string      `json:"spelling,omitempty"` // if its local part has capitals
+	Verified engine.Time `json:"verified_at,omitzero"`
+	Language string      `json:"language,omitempty"` // of its mail
+	Source   string      `json:"source,omitempty"`   // empty: the account has chosen it, or an earlier release has stored it
 }
 
 // Written returns the address for mail and for people. Only the receiving server may ignore the case of a
@@ -36,13 +36,13 @@ func New(typed string) (a Address, err error) {
 	return a, nil
 }
 
-var addresses = core.RecordType[Address]{Name: "email.address", Owner: lifecycle.User, Personal: true}
+var addresses = engine.RecordType[Address]{Name: "email.address", Owner: lifecycle.User, Personal: true}
 
-var indexes = core.RecordType[bool]{Name: "email.index.", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.User}}
+var indexes = engine.RecordType[bool]{Name: "email.index.", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.User}}
 
 // indexOf returns the server's records whose keys are the users who may have an address. The user's own
 // record decides.
-func indexOf(address string) core.RecordType[bool] {
+func indexOf(address string) engine.RecordType[bool] {
 	t := indexes
 	t.Name += Hash(address)[:4]
 	return t
@@ -69,15 +69,15 @@ func Parse(typed string) (string, error) {
 }
 
 // Of returns a user's address.
-func Of(from core.Reader, user core.ID) (Address, error) {
+func Of(from engine.Reader, user engine.ID) (Address, error) {
 	a, _, err := addresses.GetOf(from, user, "")
 	return a, err
 }
 
-func holders(from core.Reader, address string) (users []core.ID, err error) {
-	candidates, err := indexOf(address).List(from, core.OfServer)
+func holders(from engine.Reader, address string) (users []engine.ID, err error) {
+	candidates, err := indexOf(address).List(from, engine.OfServer)
 	for _, r := range candidates {
-		user, _ := core.ParseID(r.Key) // the zero ID has no address
+		user, _ := engine.ParseID(r.Key) // the zero ID has no address
 		if a, err := Of(from, user); err != nil {
 			return nil, err
 		} else if a.Address == address {
@@ -88,19 +88,19 @@ func holders(from core.Reader, address string) (users []core.ID, err error) {
 }
 
 // Find returns the one account that has a parsed address, or zero values.
-func Find(from core.Reader, address string) (core.ID, Address, error) {
+func Find(from engine.Reader, address string) (engine.ID, Address, error) {
 	users, err := holders(from, address)
 	if err != nil || len(users) != 1 {
-		return core.ID{}, Address{}, err
+		return engine.ID{}, Address{}, err
 	}
 	a, err := Of(from, users[0])
 	return users[0], a, err
 }
 
-var errTaken = &core.Error{Code: core.CodeConflict, Message: "another account has this address", Fields: []core.FieldError{{Field: "email", Code: "taken"}}}
+var errTaken = &engine.Error{Code: engine.CodeConflict, Message: "another account has this address", Fields: []engine.FieldError{{Field: "email", Code: "taken"}}}
 
 // Set replaces or removes a user's address. It refuses another account's before its first event.
-func Set(b *core.Batch, user core.ID, a Address) error {
+func Set(b *engine.Batch, user engine.ID, a Address) error {
 	old, err := Of(b.Tx, user)
 	if err != nil || old == a {
 		return err
@@ -108,21 +108,21 @@ func Set(b *core.Batch, user core.ID, a Address) error {
 	if old.Address != a.Address {
 		if a.Address != "" {
 			if others, err := holders(b.Tx, a.Address); err != nil || len(others) > 0 {
-				return core.FirstError(err, errTaken)
+				return engine.FirstError(err, errTaken)
 			}
 		}
-		if err := indexOf(old.Address).RemoveIn(b, core.OfServer, user.String()); err != nil {
+		if err := indexOf(old.Address).RemoveIn(b, engine.OfServer, user.String()); err != nil {
 			return err
 		}
 	}
 	if a.Address == "" {
-		return addresses.RemoveIn(b, core.OfUser(user), "")
+		return addresses.RemoveIn(b, engine.OfUser(user), "")
 	}
-	return core.FirstError(indexOf(a.Address).SetIn(b, core.OfServer, user.String(), true), addresses.SetIn(b, core.OfUser(user), "", a))
+	return engine.FirstError(indexOf(a.Address).SetIn(b, engine.OfServer, user.String(), true), addresses.SetIn(b, engine.OfUser(user), "", a))
 }
 
 // Verify records that a user has proved their present address.
-func Verify(b *core.Batch, user core.ID) error {
+func Verify(b *engine.Batch, user engine.ID) error {
 	a, err := Of(b.Tx, user)
 	if err != nil || a.Address == "" || a.Verified != 0 {
 		return err

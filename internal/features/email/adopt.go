@@ -3,7 +3,7 @@ package email
 import (
 	"cmp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The values of Address.Source.
@@ -14,7 +14,7 @@ const (
 
 // Adopt stores an address that a user has just proved by an invitation or a single sign-on. It replaces only
 // an earlier one of the provider, and takes none from another account.
-func Adopt(b *core.Batch, user core.ID, a Address) error {
+func Adopt(b *engine.Batch, user engine.ID, a Address) error {
 	old, err := Of(b.Tx, user)
 	switch {
 	case err != nil || a.Address == "":

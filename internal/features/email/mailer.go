@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
@@ -36,12 +36,12 @@ const day = 24 * 60 * 60
 // Mailer sends the mail of one node.
 type Mailer struct {
 	Config
-	engine *core.Engine
+	engine *engine.Engine
 	queue
 
-	requesters    *ratelimit.Limiter[core.ID]
+	requesters    *ratelimit.Limiter[engine.ID]
 	confirmations *ratelimit.Limiter[string] // by mailbox
-	resets        *ratelimit.Limiter[core.ID]
+	resets        *ratelimit.Limiter[engine.ID]
 	notices       *ratelimit.Limiter[string] // by address and content
 	warnings      *ratelimit.Limiter[bool]
 
@@ -50,20 +50,20 @@ type Mailer struct {
 }
 
 // startService lets an engine send mail, until stop is called.
-func startService(e *core.Engine, config Config) (stop func() error, err error) {
+func startService(e *engine.Engine, config Config) (stop func() error, err error) {
 	m := &Mailer{
 		Config: config, engine: e,
 		// A mailbox gets more than one member can request, so that one member cannot lock its owner out.
-		requesters:    ratelimit.NewLimiter[core.ID](ratelimit.Rate{PerSecond: 5. / day, Burst: 5}, e.Now),
+		requesters:    ratelimit.NewLimiter[engine.ID](ratelimit.Rate{PerSecond: 5. / day, Burst: 5}, e.Now),
 		confirmations: ratelimit.NewLimiter[string](ratelimit.Rate{PerSecond: 10. / day, Burst: 10}, e.Now),
-		resets:        ratelimit.NewLimiter[core.ID](ratelimit.Rate{PerSecond: 1 / ResetLifetime.Seconds(), Burst: 3}, e.Now),
+		resets:        ratelimit.NewLimiter[engine.ID](ratelimit.Rate{PerSecond: 1 / ResetLifetime.Seconds(), Burst: 3}, e.Now),
 		notices:       ratelimit.NewLimiter[string](ratelimit.Rate{PerSecond: 24. / day, Burst: 10}, e.Now),
 		warnings:      ratelimit.NewLimiter[bool](ratelimit.Rate{PerSecond: 1. / 60, Burst: 3}, e.Now),
 	}
 	m.startQueue()
-	core.Slot[Mailer](e).Store(m)
+	engine.Slot[Mailer](e).Store(m)
 	return func() error {
-		core.Slot[Mailer](e).Store(nil)
+		engine.Slot[Mailer](e).Store(nil)
 		m.stopQueue()
 		return nil
 	}, nil
@@ -81,15 +81,15 @@ func (m *Mailer) Stats() Stats {
 }
 
 // MailerOf returns an engine's Mailer, or a conflict if it has none.
-func MailerOf(e *core.Engine) (*Mailer, error) {
-	if m := core.Slot[Mailer](e).Load(); m != nil {
+func MailerOf(e *engine.Engine) (*Mailer, error) {
+	if m := engine.Slot[Mailer](e).Load(); m != nil {
 		return m, nil
 	}
-	return nil, &core.Error{Code: core.CodeConflict, Message: "this server sends no e-mail: it needs --smtp, and --outbound on"}
+	return nil, &engine.Error{Code: engine.CodeConflict, Message: "this server sends no e-mail: it needs --smtp, and --outbound on"}
 }
 
 // Enabled reports whether an engine sends mail.
-func Enabled(e *core.Engine) bool { return core.Slot[Mailer](e).Load() != nil }
+func Enabled(e *engine.Engine) bool { return engine.Slot[Mailer](e).Load() != nil }
 
 // Report logs a failure, if there is one.
 func (m *Mailer) Report(ctx context.Context, err error) {
@@ -102,7 +102,7 @@ func (m *Mailer) Report(ctx context.Context, err error) {
 type Limit func() (refund func(), err error)
 
 // ConfirmationLimit limits the mail that users cause to addresses of their choice.
-func (m *Mailer) ConfirmationLimit(user core.ID, address string) Limit {
+func (m *Mailer) ConfirmationLimit(user engine.ID, address string) Limit {
 	local, domain, _ := strings.Cut(address, "@")
 	local, _, _ = strings.Cut(local, "+") // many providers ignore tags and dots
 	mailbox := strings.ReplaceAll(local, ".", "") + "@" + domain
@@ -112,7 +112,7 @@ func (m *Mailer) ConfirmationLimit(user core.ID, address string) Limit {
 			wait, ok = m.confirmations.Allow(mailbox)
 		}
 		if !ok {
-			return nil, core.RateError(wait)
+			return nil, engine.RateError(wait)
 		}
 		return func() {
 			ratelimit.Refund(m.requesters, user)
@@ -126,10 +126,10 @@ func (m *Mailer) ConfirmationLimit(user core.ID, address string) Limit {
 const ResetLifetime = time.Hour
 
 // ResetLimit limits the password links that anybody can request for a user.
-func (m *Mailer) ResetLimit(user core.ID) Limit {
+func (m *Mailer) ResetLimit(user engine.ID) Limit {
 	return func() (func(), error) {
 		if wait, ok := m.resets.Allow(user); !ok {
-			return nil, core.RateError(wait)
+			return nil, engine.RateError(wait)
 		}
 		return func() { ratelimit.Refund(m.resets, user) }, nil
 	}
@@ -140,7 +140,7 @@ type Letter struct {
 	Kind        Kind
 	Username    string
 	Fragment    string // of the link to the page
-	Expires     core.Time
+	Expires     engine.Time
 	List        string
 	More        string // how many messages a digest leaves out; empty: none
 	Unsubscribe string // a path below the page
@@ -158,7 +158,7 @@ type Letter struct {
 func (m *Mailer) Mail(ctx context.Context, to Address, l Letter) error {
 	name, err1 := m.engine.Setting("name")
 	page, err2 := url.Parse(m.PageURL)
-	if err := core.FirstError(err1, err2); err != nil {
+	if err := engine.FirstError(err1, err2); err != nil {
 		return err
 	}
 	name = cmp.Or(name, page.Hostname())

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -69,17 +69,17 @@ func give(ctx context.Context, c *feature.Call, in NewEmail) (AccountEmail, erro
 		a.Source = FromAdmin
 	}
 	defer Watch(ctx, c.Engine, c.User, WaysIn)()
-	c.Receipt, err = c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error {
+	c.Receipt, err = c.Engine.Manage(ctx, c.Who, engine.WriteOverhead, func(b *engine.Batch) error {
 		u, err1 := b.Tx.User(c.User)
 		standing, err2 := b.Tx.Standing(c.User)
 		old, err3 := Of(b.Tx, c.User)
-		switch err := core.FirstError(err1, err2, err3); {
+		switch err := engine.FirstError(err1, err2, err3); {
 		case err != nil:
 			return err
 		case standing.Deleted:
-			return core.ErrDeleted
+			return engine.ErrDeleted
 		case u.Bot:
-			return &core.Error{Code: core.CodeConflict, Message: "a bot has no e-mail address"}
+			return &engine.Error{Code: engine.CodeConflict, Message: "a bot has no e-mail address"}
 		case old.Address == a.Address:
 			a.Verified = old.Verified
 		}
@@ -94,9 +94,9 @@ func give(ctx context.Context, c *feature.Call, in NewEmail) (AccountEmail, erro
 
 func remove(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
 	defer Watch(ctx, c.Engine, c.User, WaysIn)()
-	return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error { return Set(b, c.User, Address{}) }))
+	return c.Done(c.Engine.Manage(ctx, c.Who, engine.WriteOverhead, func(b *engine.Batch) error { return Set(b, c.User, Address{}) }))
 }
 
-func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+func personalData(_ context.Context, e *engine.Engine, user engine.ID) (any, error) {
 	return Of(e.Store(), user)
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
@@ -13,8 +13,8 @@ var problems = []feature.Problem{{
 	Name: "mail_failing", Title: "E-mail cannot be sent", After: 30 * time.Second,
 	Consequence: "Password resets, invitations and digests do not arrive.",
 	Remedy:      "Check the mail server and `--smtp`. Then try `klatch admin invite add --email ADDRESS`: the problem ends with the next e-mail that is sent, or after a day." + outbound.ProxyAdvice,
-	Find: func(e *core.Engine, now time.Time) string {
-		m := core.Slot[Mailer](e).Load()
+	Find: func(e *engine.Engine, now time.Time) string {
+		m := engine.Slot[Mailer](e).Load()
 		if m == nil {
 			return ""
 		}

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -235,7 +235,7 @@ func (m *Mailer) releaseRetries() {
 // MailFor sends a letter for a request. After an error the letter has not been sent, and never will be;
 // only administrators learn what the mail server said. If that server is slow, or the caller hangs up,
 // MailFor returns nil, and the letter continues as with Queue.
-func (m *Mailer) MailFor(ctx context.Context, who *core.Identity, to Address, l Letter) error {
+func (m *Mailer) MailFor(ctx context.Context, who *engine.Identity, to Address, l Letter) error {
 	d := &delivery{Letter: l, to: to}
 	if err := d.charge(); err != nil {
 		return err
@@ -257,7 +257,7 @@ func (m *Mailer) MailFor(ctx context.Context, who *core.Identity, to Address, l 
 		return nil
 	}
 	// Not CodeUnavailable: clients and load balancers would take the node for unhealthy.
-	refusal := &core.Error{Code: core.CodeConflict, Message: "the e-mail could not be sent"}
+	refusal := &engine.Error{Code: engine.CodeConflict, Message: "the e-mail could not be sent"}
 	if m.engine.Administers(who) == nil {
 		refusal.Message += ": " + err.Error()
 	}

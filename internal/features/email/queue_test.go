@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -75,7 +75,7 @@ func TestAddressKeepsItsCase(t *testing.T) {
 	x.GiveAddress(x.Bob.User, "bob", true)
 	box := enginetest.OpenMailbox(t, x.Engine)
 	x.Shows(x.Managing(x.Ann.User), "adminGetEmail", "Ada.L@example.org", true)
-	x.Refused(x.Managing(x.Cyd.User), "adminSetEmail", `{"email":"ada.l@example.org"}`, core.CodeConflict)
+	x.Refused(x.Managing(x.Cyd.User), "adminSetEmail", `{"email":"ada.l@example.org"}`, engine.CodeConflict)
 	for typed, want := range map[string]string{"ADA.l@Example.org": "Ada.L@example.org", "Bob@example.org": "bob@example.org"} {
 		x.Must(accounts.RequestReset(x.Engine, typed))
 		if mails := box.Take(); len(mails) != 1 || mails[0].To != want {
@@ -87,14 +87,14 @@ func TestAddressKeepsItsCase(t *testing.T) {
 func start(x *enginetest.Team, send func(context.Context, email.Message) error) (*email.Mailer, func() error) {
 	stop, err := email.Feature.Start(x.Engine, feature.Settings{email.Config{PageURL: "https://chat.example.org", Send: send}})
 	x.Must(err)
-	return core.Slot[email.Mailer](x.Engine).Load(), stop
+	return engine.Slot[email.Mailer](x.Engine).Load(), stop
 }
 
 func TestUnconfirmedInvitationStaysValid(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	enginetest.OpenMailbox(t, x.Engine).Fail(silence{errLater})
-	x.Do(x.Managing(core.ID{}), "adminAddInvite", `{"email":"dan@example.org"}`)
-	x.Shows(x.Managing(core.ID{}), "adminListInvites", `"revoked":true`, false)
+	x.Do(x.Managing(engine.ID{}), "adminAddInvite", `{"email":"dan@example.org"}`)
+	x.Shows(x.Managing(engine.ID{}), "adminListInvites", `"revoked":true`, false)
 }
 
 func TestRequestLeavesASlowRelay(t *testing.T) {
@@ -104,7 +104,7 @@ func TestRequestLeavesASlowRelay(t *testing.T) {
 		m, stop := start(x, func(ctx context.Context, _ email.Message) (err error) {
 			time.Sleep(17 * time.Second)
 			err, responses = responses[0], responses[1:]
-			return core.FirstError(ctx.Err(), err)
+			return engine.FirstError(ctx.Err(), err)
 		})
 		defer func() { _ = stop() }()
 		err := m.MailFor(t.Context(), x.Root, email.Address{Address: "dan@example.org"}, email.Letter{Kind: email.Invitation, Wanted: func() bool { return true }})

@@ -6,24 +6,24 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // WaysIn implements feature.WaysIn: an address receives password links.
-func WaysIn(_ *core.Engine, from feature.AccountReader, user core.ID) ([]feature.WayIn, error) {
+func WaysIn(_ *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
 	a, err := Of(from, user)
 	if a.Address == "" {
 		return nil, err
 	}
-	end := func(b *core.Batch) error { return Set(b, user, Address{}) }
+	end := func(b *engine.Batch) error { return Set(b, user, Address{}) }
 	return []feature.WayIn{{Kind: "email", Name: a.Written(), Since: a.Verified, Recovery: feature.Optional, Version: a.Address, End: end}}, err
 }
 
 // Watch notes a user's verified address and some of their ways in. Call done after the write: if those ways
 // have changed, it mails that address, even if the account no longer has it.
-func Watch(ctx context.Context, e *core.Engine, user core.ID, lists ...feature.WaysIn) (done func()) {
-	m := core.Slot[Mailer](e).Load()
+func Watch(ctx context.Context, e *engine.Engine, user engine.ID, lists ...feature.WaysIn) (done func()) {
+	m := engine.Slot[Mailer](e).Load()
 	if m == nil {
 		return func() {}
 	}
@@ -45,9 +45,9 @@ func Watch(ctx context.Context, e *core.Engine, user core.ID, lists ...feature.W
 	before := versions()
 	return func() {
 		if ctx.Err() != nil { // the client has hung up, and its write may still be queued
-			ctx, cancel := context.WithTimeout(context.Background(), core.WaitLimit)
+			ctx, cancel := context.WithTimeout(context.Background(), engine.WaitLimit)
 			defer cancel()
-			_, _ = e.Write(ctx, func(*core.Batch) error { return nil })
+			_, _ = e.Write(ctx, func(*engine.Batch) error { return nil })
 		}
 		after := versions()
 		kinds := slices.Sorted(maps.Keys(wayNames["en"]))
@@ -56,8 +56,8 @@ func Watch(ctx context.Context, e *core.Engine, user core.ID, lists ...feature.W
 }
 
 // Announce tells a verified address which kinds of ways into an account have changed.
-func Announce(e *core.Engine, user core.ID, to Address, kinds ...string) {
-	m := core.Slot[Mailer](e).Load()
+func Announce(e *engine.Engine, user engine.ID, to Address, kinds ...string) {
+	m := engine.Slot[Mailer](e).Load()
 	if m == nil || to.Verified == 0 || len(kinds) == 0 {
 		return
 	}

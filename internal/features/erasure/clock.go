@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -17,31 +17,31 @@ const (
 	maxGaps = 16
 	// tolerance is how far the record may lag behind the wall clock before that becomes a gap. The lag
 	// is never counted as time, so it does not add up.
-	tolerance = 5 * core.Time(time.Second/time.Millisecond)
+	tolerance = 5 * engine.Time(time.Second/time.Millisecond)
 	// visibleJump is how far the wall clock must have jumped ahead for a node to distrust it.
 	visibleJump = time.Minute
 )
 
-var timelines = core.RecordType[timeline]{Name: core.RecordErasure + "clock", Owner: lifecycle.Server}
+var timelines = engine.RecordType[timeline]{Name: engine.RecordErasure + "clock", Owner: lifecycle.Server}
 
 type timeline struct {
-	Wall core.Time `json:"wall"`
-	Gaps []gap     `json:"gaps,omitempty"` // oldest first; they do not overlap
+	Wall engine.Time `json:"wall"`
+	Gaps []gap       `json:"gaps,omitempty"` // oldest first; they do not overlap
 }
 
 type gap struct {
-	From core.Time `json:"from"`
-	To   core.Time `json:"to"`
+	From engine.Time `json:"from"`
+	To   engine.Time `json:"to"`
 	// Noted orders the gap and the confirmations of policies, whatever the wall clock does.
-	Noted core.Stamp `json:"noted"`
+	Noted engine.Stamp `json:"noted"`
 }
 
-func millis(d time.Duration) core.Time { return core.Time(d.Milliseconds()) }
+func millis(d time.Duration) engine.Time { return engine.Time(d.Milliseconds()) }
 
-func duration(t core.Time) time.Duration { return time.Duration(t) * time.Millisecond }
+func duration(t engine.Time) time.Duration { return time.Duration(t) * time.Millisecond }
 
 // advance returns the timeline after a node has seen it for some time, and now reads wall.
-func (t timeline) advance(seen time.Duration, wall core.Time, stamp core.Stamp) timeline {
+func (t timeline) advance(seen time.Duration, wall engine.Time, stamp engine.Stamp) timeline {
 	next := timeline{Wall: min(wall, t.Wall+millis(seen))}
 	for _, g := range t.Gaps { // after the clock has gone back, the later time passes again
 		if g.To = min(g.To, next.Wall); g.From < g.To {
@@ -72,11 +72,11 @@ func mergeGaps(gaps []gap) []gap {
 }
 
 // cutoff returns the time before which messages are too old for a policy; zero if none is.
-func (t timeline) cutoff(p policy) core.Time {
+func (t timeline) cutoff(p policy) engine.Time {
 	if p.Keep == 0 {
 		return 0
 	}
-	before := t.Wall - core.Time(p.Keep*1000)
+	before := t.Wall - engine.Time(p.Keep*1000)
 	for _, g := range slices.Backward(t.Gaps) {
 		if g.To > before && g.Noted > p.Confirmed {
 			before -= g.To - g.From
@@ -92,16 +92,16 @@ func (t timeline) delay(p policy) time.Duration {
 
 // observer measures how long this node has known the stored timeline.
 type observer struct {
-	now       func() core.Time
+	now       func() engine.Time
 	started   time.Time
-	startWall core.Time
+	startWall engine.Time
 
 	mu    sync.Mutex
 	known timeline
 	since time.Time // zero: it knows none
 }
 
-func newObserver(now func() core.Time) *observer {
+func newObserver(now func() engine.Time) *observer {
 	return &observer{now: now, started: time.Now(), startWall: now()}
 }
 
@@ -114,12 +114,12 @@ func (o *observer) jumped() bool {
 type reading struct {
 	timeline
 	at     time.Time
-	stored core.Time     // Wall of the stored timeline; zero if there is none
+	stored engine.Time   // Wall of the stored timeline; zero if there is none
 	stale  time.Duration // how long the node has known that
 }
 
 // read returns the present timeline. stamp is for a new gap.
-func (o *observer) read(from core.Reader, stamp core.Stamp) (reading, error) {
+func (o *observer) read(from engine.Reader, stamp engine.Stamp) (reading, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	stored, found, err := timelines.Get(from, server, "")

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/references"
 )
@@ -21,7 +21,7 @@ const (
 	localProgress = "erasure-progress"
 )
 
-var errNotReady = &core.Error{Code: core.CodeUnavailable, Message: "this node has not caught up with its cluster, and may have missed a hold"}
+var errNotReady = &engine.Error{Code: engine.CodeUnavailable, Message: "this node has not caught up with its cluster, and may have missed a hold"}
 
 // runEraser carries out the orders on this node.
 func (s *Service) runEraser(ctx context.Context) {
@@ -34,7 +34,7 @@ func (s *Service) runEraser(ctx context.Context) {
 			return
 		case err == nil:
 			retry = firstRetry
-		case errors.Is(err, core.ErrUnavailable):
+		case errors.Is(err, engine.ErrUnavailable):
 			wait, retry = min(retry, eraserPoll), min(2*retry, lastRetry)
 		default:
 			wait, retry = retry, min(2*retry, lastRetry)
@@ -66,7 +66,7 @@ func (s *Service) erase(ctx context.Context) error {
 			return nil
 		}
 	}
-	if p.State, p.Error = StateFailed, feature.Clip(err.Error(), 300); errors.Is(err, core.ErrUnavailable) {
+	if p.State, p.Error = StateFailed, feature.Clip(err.Error(), 300); errors.Is(err, engine.ErrUnavailable) {
 		p.State = StateWaiting
 	}
 	if ctx.Err() == nil {
@@ -163,6 +163,6 @@ func (s *Service) report(ctx context.Context, p progress) error {
 	if stored, _, err := reports.Get(s.store, server, s.self); err != nil || stored == p {
 		return err
 	}
-	_, err := s.engine.Update(ctx, func(u *core.Update) error { return reports.Set(u, server, s.self, p) })
+	_, err := s.engine.Update(ctx, func(u *engine.Update) error { return reports.Set(u, server, s.self, p) })
 	return err
 }

@@ -32,12 +32,12 @@ package erasure
 import (
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var conflict = []core.Code{core.CodeConflict}
+var conflict = []engine.Code{engine.CodeConflict}
 
 // Feature is the feature. Its commands are in cli/admin, because they make several requests.
 var Feature = feature.Feature{
@@ -86,8 +86,8 @@ var Feature = feature.Feature{
 	}},
 	Problems: problems,
 	Notices: []feature.Notice{
-		feature.Notify(core.Prompt, "retention_changed", "The retention of a room or of the server has changed", policies, retentionChanged),
+		feature.Notify(engine.Prompt, "retention_changed", "The retention of a room or of the server has changed", policies, retentionChanged),
 	},
 }
 
-var server core.RecordOwner
+var server engine.RecordOwner

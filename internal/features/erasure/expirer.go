@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -57,7 +57,7 @@ func (s *Service) runExpirer(ctx context.Context) {
 		if err != nil {
 			s.expiring.fail(s.now(), err)
 		}
-		if errors.Is(err, core.ErrUnavailable) {
+		if errors.Is(err, engine.ErrUnavailable) {
 			wait = min(wait, expirerPoll)
 		} else if err != nil && ctx.Err() == nil {
 			wait = min(wait, expirerRetry)
@@ -93,7 +93,7 @@ func (s *Service) expire(ctx context.Context) error {
 		return errNotReady
 	}
 	for _, room := range due {
-		if failed := s.expireRoom(ctx, room); errors.Is(failed, core.ErrUnavailable) || ctx.Err() != nil {
+		if failed := s.expireRoom(ctx, room); errors.Is(failed, engine.ErrUnavailable) || ctx.Err() != nil {
 			return failed
 		} else {
 			err = cmp.Or(err, failed) // a damaged room must not hold up the others
@@ -103,14 +103,14 @@ func (s *Service) expire(ctx context.Context) error {
 }
 
 // scan returns the rooms that have something to expire, and those that have a setting but are not in the index.
-func (s *Service) scan(ctx context.Context) (due, unlisted []core.ID, err error) {
+func (s *Service) scan(ctx context.Context) (due, unlisted []engine.ID, err error) {
 	now, err1 := s.clock.read(s.store, s.engine.Newest()+1)
 	ofServer, err2 := serverPolicy(s.store)
 	listed, err3 := roomSettings(s.store)
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return nil, nil, err
 	}
-	err = s.store.OldestMessages(func(room, oldest core.ID, deleted bool) error {
+	err = s.store.OldestMessages(func(room, oldest engine.ID, deleted bool) error {
 		own, err := roomSetting(s.store, room)
 		if _, ok := listed[room]; !ok && own != (setting{}) {
 			unlisted = append(unlisted, room)
@@ -125,18 +125,18 @@ func (s *Service) scan(ctx context.Context) (due, unlisted []core.ID, err error)
 
 // expireRoom removes a room's old messages in steps. It decides again before each, because a large room
 // takes minutes.
-func (s *Service) expireRoom(ctx context.Context, room core.ID) error {
+func (s *Service) expireRoom(ctx context.Context, room engine.ID) error {
 	for {
 		began := time.Now()
 		if !s.leads() {
-			return core.ErrUnavailable
+			return engine.ErrUnavailable
 		}
 		before, err := s.cutoffOf(room)
 		if err != nil || before == 0 {
 			return err
 		}
 		removed, more, err := s.engine.Expire(ctx, room, before)
-		if s.expired.Add(uint64(removed)); err != nil && core.AsError(err).Code == core.CodeConflict {
+		if s.expired.Add(uint64(removed)); err != nil && engine.AsError(err).Code == engine.CodeConflict {
 			return nil // a hold has just arrived
 		}
 		if !sleep(ctx, 2*time.Since(began)) || err != nil || !more { // posts keep two thirds of the committer
@@ -146,11 +146,11 @@ func (s *Service) expireRoom(ctx context.Context, room core.ID) error {
 }
 
 // cutoffOf returns the time before which the messages of an existing or deleted room expire; zero if none does.
-func (s *Service) cutoffOf(room core.ID) (core.Time, error) {
+func (s *Service) cutoffOf(room engine.ID) (engine.Time, error) {
 	if hold, err := holdOf(s.store, room); err != nil || hold != nil {
 		return 0, err
 	}
-	if r, err := s.store.Room(room); errors.Is(err, core.ErrNotFound) {
+	if r, err := s.store.Room(room); errors.Is(err, engine.ErrNotFound) {
 		if deleted, err := s.store.RoomExists(room); err != nil || !deleted {
 			return 0, err // its creation has not arrived
 		}
@@ -168,7 +168,7 @@ func (s *Service) cutoffOf(room core.ID) (core.Time, error) {
 }
 
 // repairIndex adds restored rooms to the index, and removes deleted ones.
-func (s *Service) repairIndex(ctx context.Context, unlisted []core.ID) error {
+func (s *Service) repairIndex(ctx context.Context, unlisted []engine.ID) error {
 	listed, err := roomSettings(s.store)
 	for room, own := range listed {
 		if own == (setting{}) {
@@ -179,7 +179,7 @@ func (s *Service) repairIndex(ctx context.Context, unlisted []core.ID) error {
 		if err != nil {
 			break
 		}
-		_, err = s.engine.Update(ctx, func(u *core.Update) error {
+		_, err = s.engine.Update(ctx, func(u *engine.Update) error {
 			own, err := roomSetting(u, room)
 			if err != nil || own == (setting{}) {
 				return cmp.Or(err, policyIndex.Remove(u, server, room.String()))
@@ -229,7 +229,7 @@ func (s *Service) tick(ctx context.Context, closing bool) time.Duration {
 	case s.obstacle() != "":
 		return min(due, expirerPoll)
 	}
-	_, err := s.engine.Update(ctx, func(u *core.Update) (err error) {
+	_, err := s.engine.Update(ctx, func(u *engine.Update) (err error) {
 		stamp := s.engine.Newest() + 1
 		if now, err = s.clock.read(u, stamp); now.stored == 0 { // a restored room has brought the first retention
 			now.Gaps = []gap{{0, now.Wall, stamp}}

@@ -4,7 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // The format alone gives owners no new right, and leaves a deleted room for a hold or a report.
@@ -20,7 +21,9 @@ func TestFormatWithoutRetention(t *testing.T) {
 		},
 		"set": func(n *node) { n.mustKeep(n.admin, ofServer, 1000*time.Hour); n.mustKeep(n.admin, ofServer, 0) },
 		"an earlier release sets": func(n *node) {
-			_, err := n.Update(n.t.Context(), func(u *core.Update) error { return policies.Set(u, server, "", setting{Admin: &policy{Keep: maxKeep}}) })
+			_, err := n.Update(n.t.Context(), func(u *engine.Update) error {
+				return policies.Set(u, server, "", setting{Admin: &policy{Keep: maxKeep}})
+			})
 			n.must(err)
 		},
 	} {
@@ -31,9 +34,9 @@ func TestFormatWithoutRetention(t *testing.T) {
 					t.Fatalf("%+v, %v", r, err)
 				}
 				_, err = n.keep(n.ann, n.room, time.Hour, true)
-				wantCode(t, err, core.CodeForbidden, "ask an administrator")
+				wantCode(t, err, engine.CodeForbidden, "ask an administrator")
 				n.post(n.room)
-				_, err = n.Facade().DeleteRoom(t.Context(), n.ann, n.room)
+				_, err = rooms.DeleteRoom(t.Context(), n.Engine, n.ann, n.room)
 				n.must(err)
 				n.sleep(2 * maxTick)
 				n.want(n.room, 1, "with the format alone")

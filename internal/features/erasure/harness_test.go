@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -20,9 +20,9 @@ type node struct {
 	t          *testing.T
 	service    *Service
 	every      time.Duration
-	cluster    core.Peers // from the next start on; nil: none
-	admin, ann *core.Identity
-	room       core.ID
+	cluster    engine.Peers // from the next start on; nil: none
+	admin, ann *engine.Identity
+	room       engine.ID
 
 	mu      sync.Mutex
 	skew    time.Duration // of the wall clock
@@ -62,16 +62,16 @@ func (n *node) now() (now time.Time) {
 func (n *node) jump(d time.Duration) { n.locked(func() { n.skew += d }) }
 
 func (n *node) start() {
-	store := n.Start(core.Config{Peers: n.cluster, Now: n.now}).Storage
+	store := n.Start(engine.Config{Peers: n.cluster, Now: n.now}).Storage
 	n.service = Start(n.Engine, Config{Every: n.every, Now: n.now,
 		Members: func() (all []Member) {
 			n.locked(func() { all = append([]Member{{store.Origin().String(), "self", true, true, 2}}, n.peers...) })
 			return all
 		},
-		Steps: []Step{func(ctx context.Context, order core.ID, _ func(string, uint64, uint64)) error {
+		Steps: []Step{func(ctx context.Context, order engine.ID, _ func(string, uint64, uint64)) error {
 			_, err := store.Erase(ctx, order, nil)
 			return err
-		}, func(context.Context, core.ID, func(string, uint64, uint64)) (err error) {
+		}, func(context.Context, engine.ID, func(string, uint64, uint64)) (err error) {
 			n.locked(func() {
 				if err = n.failure; err == nil {
 					n.passes++
@@ -95,17 +95,17 @@ func (n *node) sleep(d time.Duration) {
 	synctest.Wait()
 }
 
-func (n *node) post(room core.ID) core.Message {
+func (n *node) post(room engine.ID) engine.Message {
 	n.t.Helper()
 	return n.AddPost(n.ann, room, "hi")
 }
 
-func (n *node) call(who *core.Identity, room core.ID) *feature.Call {
+func (n *node) call(who *engine.Identity, room engine.ID) *feature.Call {
 	return &feature.Call{Engine: n.Engine, Who: who, Room: room, Admin: who == n.admin}
 }
 
 // keep sets the retention of a room or, with the zero ID, of the server.
-func (n *node) keep(who *core.Identity, room core.ID, d time.Duration, confirm bool) (RetentionResult, error) {
+func (n *node) keep(who *engine.Identity, room engine.ID, d time.Duration, confirm bool) (RetentionResult, error) {
 	seconds := int64(d / time.Second)
 	if room.IsZero() {
 		return setRetention(n.t.Context(), n.call(who, room), RetentionChange{Keep: &seconds, Confirm: confirm})
@@ -113,7 +113,7 @@ func (n *node) keep(who *core.Identity, room core.ID, d time.Duration, confirm b
 	return setRoomRetention(n.t.Context(), n.call(who, room), RoomRetentionChange{Keep: &seconds, Confirm: confirm})
 }
 
-func (n *node) mustKeep(who *core.Identity, room core.ID, d time.Duration) {
+func (n *node) mustKeep(who *engine.Identity, room engine.ID, d time.Duration) {
 	n.t.Helper()
 	if r, err := n.keep(who, room, d, true); err != nil || !r.Applied {
 		n.t.Fatalf("set a retention of %s: %+v, %v", d, r, err)
@@ -121,7 +121,7 @@ func (n *node) mustKeep(who *core.Identity, room core.ID, d time.Duration) {
 }
 
 func (n *node) retention() Retention {
-	r, err := getRetention(n.t.Context(), n.call(n.admin, core.ID{}), feature.None{})
+	r, err := getRetention(n.t.Context(), n.call(n.admin, engine.ID{}), feature.None{})
 	n.must(err)
 	return r
 }
@@ -133,12 +133,12 @@ func (n *node) status() Erasure {
 }
 
 func (n *node) order() {
-	_, err := orderErasure(n.t.Context(), n.call(n.admin, core.ID{}), feature.None{})
+	_, err := orderErasure(n.t.Context(), n.call(n.admin, engine.ID{}), feature.None{})
 	n.must(err)
 }
 
 // want checks how many messages a room has, deleted or not.
-func (n *node) want(room core.ID, count int64, when string) {
+func (n *node) want(room engine.ID, count int64, when string) {
 	n.t.Helper()
 	got, _, err := n.Storage.CountBefore(n.t.Context(), room, n.Newest().Time()+1)
 	if n.must(err); got != count {

@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -16,16 +16,16 @@ import (
 const maxReason = 200 // characters
 
 // Holds belong to the server, by the room's ID, because they must outlive their room.
-var Holds = core.RecordType[Hold]{
-	Name: core.RecordHold, Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakRoom},
+var Holds = engine.RecordType[Hold]{
+	Name: engine.RecordHold, Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakRoom},
 	Refs: lifecycle.Refs{"by": lifecycle.WeakUser},
 }
 
 // Hold keeps everything in a room from expiring and from being erased. Members do not see it.
 type Hold struct {
-	Reason string    `json:"reason,omitempty"`
-	By     core.ID   `json:"by,omitzero"` // absent: the operator
-	At     core.Time `json:"at"`
+	Reason string      `json:"reason,omitempty"`
+	By     engine.ID   `json:"by,omitzero"` // absent: the operator
+	At     engine.Time `json:"at"`
 }
 
 // NewHold puts a room on hold. A second one replaces the reason.
@@ -33,7 +33,7 @@ type NewHold struct {
 	Reason string `json:"reason,omitempty" schema:"maxLength=200" flag:"reason" usage:"TEXT for other administrators"` // for other administrators
 }
 
-func holdOf(from core.Reader, room core.ID) (*Hold, error) {
+func holdOf(from engine.Reader, room engine.ID) (*Hold, error) {
 	hold, found, err := Holds.Get(from, server, room.String())
 	if !found {
 		return nil, err
@@ -45,7 +45,7 @@ func holdOf(from core.Reader, room core.ID) (*Hold, error) {
 func everExisted(c *feature.Call) error {
 	exists, err := c.Engine.Store().RoomExists(c.Room)
 	if err == nil && !exists {
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	}
 	return err
 }
@@ -58,7 +58,7 @@ func holdRoom(ctx context.Context, c *feature.Call, in NewHold) (none feature.No
 	if err := everExisted(c); err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		hold, err := holdOf(u, c.Room)
 		if err != nil {
 			return err
@@ -75,28 +75,28 @@ func releaseRoom(ctx context.Context, c *feature.Call, _ feature.None) (none fea
 	if err := everExisted(c); err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error { return Holds.Remove(u, server, c.Room.String()) })
+	return none, c.Update(ctx, func(u *engine.Update) error { return Holds.Remove(u, server, c.Room.String()) })
 }
 
 // HeldRoom is a room on hold.
 type HeldRoom struct {
-	Room    core.ID `json:"room"`
-	Name    string  `json:"name"` // empty for a direct or deleted room
-	Deleted bool    `json:"deleted,omitempty"`
-	Hold    Hold    `json:"hold"`
+	Room    engine.ID `json:"room"`
+	Name    string    `json:"name"` // empty for a direct or deleted room
+	Deleted bool      `json:"deleted,omitempty"`
+	Hold    Hold      `json:"hold"`
 }
 
 // HeldRooms lists the rooms on hold, in order of ID.
-func HeldRooms(from core.Reader) ([]HeldRoom, error) {
+func HeldRooms(from engine.Reader) ([]HeldRoom, error) {
 	records, err := Holds.List(from, server)
 	list := []HeldRoom{}
 	for _, r := range records {
-		id, bad := core.ParseID(r.Key)
+		id, bad := engine.ParseID(r.Key)
 		if bad != nil {
 			continue // an import may contain anything
 		}
 		room, err := from.Room(id)
-		if err != nil && !errors.Is(err, core.ErrNotFound) {
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}
 		list = append(list, HeldRoom{id, room.Name, err != nil, r.Value})

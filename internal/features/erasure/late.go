@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -28,22 +28,22 @@ var problems = []feature.Problem{{
 // backlog is work that is due and not finished. It is safe for concurrent use.
 type backlog struct {
 	mu      sync.Mutex
-	since   core.Time // zero: there is none
-	failure string    // of the last attempt
+	since   engine.Time // zero: there is none
+	failure string      // of the last attempt
 }
 
 // begin notes that work is due, and returns since when it has been.
-func (b *backlog) begin(now core.Time) core.Time {
+func (b *backlog) begin(now engine.Time) engine.Time {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.since = cmp.Or(b.since, now)
 	return b.since
 }
 
-func (b *backlog) fail(now core.Time, err error) {
+func (b *backlog) fail(now engine.Time, err error) {
 	text := err.Error()
-	if errors.Is(err, core.ErrUnavailable) {
-		text = core.AsError(err).Message
+	if errors.Is(err, engine.ErrUnavailable) {
+		text = engine.AsError(err).Message
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -57,14 +57,14 @@ func (b *backlog) clear() {
 	b.since, b.failure = 0, ""
 }
 
-func (b *backlog) get() (since core.Time, failure string) {
+func (b *backlog) get() (since engine.Time, failure string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.since, b.failure
 }
 
 // isLate reports whether work that has been due since a time is late. A period of zero means no schedule.
-func (s *Service) isLate(since core.Time, period time.Duration, now time.Time) bool {
+func (s *Service) isLate(since engine.Time, period time.Duration, now time.Time) bool {
 	if since == 0 {
 		return false
 	}
@@ -72,11 +72,11 @@ func (s *Service) isLate(since core.Time, period time.Duration, now time.Time) b
 	return waited > min(max(cmp.Or(period, mostLate), leastLate), mostLate)
 }
 
-func describeLate(what string, since core.Time, failure string) string {
+func describeLate(what string, since engine.Time, failure string) string {
 	return fmt.Sprintf("%s has been due since %s: %s", what, feature.TimeText(since), cmp.Or(failure, "it is still running"))
 }
 
-func findLateErasure(e *core.Engine, now time.Time) string {
+func findLateErasure(e *engine.Engine, now time.Time) string {
 	s := serviceOf(e)
 	if p := s.current(); s.isLate(p.Since, s.Every, now) {
 		if p.Phase == "waiting" {
@@ -90,7 +90,7 @@ func findLateErasure(e *core.Engine, now time.Time) string {
 	return ""
 }
 
-func findLateExpiry(e *core.Engine, now time.Time) string {
+func findLateExpiry(e *engine.Engine, now time.Time) string {
 	s := serviceOf(e)
 	since, failure := s.expiring.get()
 	if !s.isLate(since, leastLate, now) {

@@ -8,19 +8,19 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var orders = core.RecordType[order]{Name: core.RecordErasure + "order", Owner: lifecycle.Server, Refs: lifecycle.Refs{"id": lifecycle.Other}}
+var orders = engine.RecordType[order]{Name: engine.RecordErasure + "order", Owner: lifecycle.Server, Refs: lifecycle.Refs{"id": lifecycle.Other}}
 
 // order makes every node erase what the events up to its ID have deleted or replaced.
 type order struct {
 	// ID is zero in the first record, which only starts the schedule. That leaves a full period to
 	// place holds after an upgrade.
-	ID core.ID `json:"id,omitzero"`
+	ID engine.ID `json:"id,omitzero"`
 	// At is the writer's wall time. That of the ID never goes back, so one wrong clock would keep it ahead.
-	At core.Time `json:"at"`
+	At engine.Time `json:"at"`
 	// Explicit is set if an administrator has given the order, not the schedule.
 	Explicit bool `json:"explicit,omitempty"`
 }
@@ -29,7 +29,7 @@ type order struct {
 const clockSkew = time.Minute
 
 // dueAt returns when the order after this one is due.
-func (s *Service) dueAt(last order) core.Time {
+func (s *Service) dueAt(last order) engine.Time {
 	if now := s.now(); last.At > now+millis(clockSkew) {
 		return now
 	}
@@ -37,9 +37,9 @@ func (s *Service) dueAt(last order) core.Time {
 }
 
 // writeOrder orders an erasure, and removes the reports of nodes that have left.
-func (s *Service) writeOrder(u *core.Update, members []Member, explicit bool) error {
+func (s *Service) writeOrder(u *engine.Update, members []Member, explicit bool) error {
 	u.Now() // takes a stamp above those of all known events
-	id := core.MakeID(s.engine.Newest(), s.engine.Store().Origin())
+	id := engine.MakeID(s.engine.Newest(), s.engine.Store().Origin())
 	all, err := reports.List(u, server)
 	for _, r := range all {
 		if err == nil && len(members) > 0 && !slices.ContainsFunc(members, func(m Member) bool { return m.ID == r.Key }) {
@@ -62,20 +62,20 @@ const (
 // runScheduler writes the orders that are due.
 func (s *Service) runScheduler(ctx context.Context) {
 	poll := min(orderPoll, s.Every/4)
-	var idle core.Position // at which nothing had changed since the last order
+	var idle engine.Position // at which nothing had changed since the last order
 	for sleep(ctx, poll) {
 		err := s.schedule(ctx, &idle)
 		if err == nil || ctx.Err() != nil {
 			continue
 		}
 		s.ordering.fail(s.now(), err)
-		if !errors.Is(err, core.ErrUnavailable) {
+		if !errors.Is(err, engine.ErrUnavailable) {
 			s.log.Warn("could not order an erasure; trying again", "err", err)
 		}
 	}
 }
 
-func (s *Service) schedule(ctx context.Context, idle *core.Position) error {
+func (s *Service) schedule(ctx context.Context, idle *engine.Position) error {
 	last, found, err := orders.Get(s.store, server, "")
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (s *Service) schedule(ctx context.Context, idle *core.Position) error {
 		return err
 	}
 	members := s.members()
-	_, err = s.engine.Update(ctx, func(u *core.Update) error {
+	_, err = s.engine.Update(ctx, func(u *engine.Update) error {
 		if now, _, err := orders.Get(u, server, ""); err != nil || now != last {
 			return err // another node was first
 		}
@@ -118,14 +118,14 @@ func (s *Service) startSchedule(ctx context.Context) error {
 	first := order{At: s.clock.startWall}
 	err := s.catchUp(ctx)
 	if err == nil {
-		_, err = s.engine.Update(ctx, func(u *core.Update) error {
+		_, err = s.engine.Update(ctx, func(u *engine.Update) error {
 			if _, found, err := orders.Get(u, server, ""); err != nil || found {
 				return err // another node was first
 			}
 			return orders.Set(u, server, "", first)
 		})
 	}
-	if errors.Is(err, core.ErrUnavailable) && s.now() < s.dueAt(first) {
+	if errors.Is(err, engine.ErrUnavailable) && s.now() < s.dueAt(first) {
 		return nil
 	}
 	return err
@@ -133,7 +133,7 @@ func (s *Service) startSchedule(ctx context.Context) error {
 
 // isDue reports whether the time for the next order has come, and something has changed since the last.
 // idle is a position at which nothing had changed, which saves reading the log again.
-func (s *Service) isDue(last order, idle *core.Position) (bool, error) {
+func (s *Service) isDue(last order, idle *engine.Position) (bool, error) {
 	at := s.store.Position()
 	if s.now() < s.dueAt(last) || at.Equal(*idle) {
 		return false, nil
@@ -149,7 +149,7 @@ func (s *Service) isDue(last order, idle *core.Position) (bool, error) {
 }
 
 // changedSince reports whether the log has an event after an order, other than this package's own.
-func (s *Service) changedSince(order core.ID, at core.Position) (bool, error) {
+func (s *Service) changedSince(order engine.ID, at engine.Position) (bool, error) {
 	for origin, last := range at.All() {
 		for seq := last; seq > 0; seq-- {
 			stamp, own, err := s.inspect(origin, seq)
@@ -168,31 +168,31 @@ func (s *Service) changedSince(order core.ID, at core.Position) (bool, error) {
 }
 
 // inspect returns the stamp of an event, and whether it is an order, a report or a reading of the clock.
-func (s *Service) inspect(origin core.Origin, seq uint64) (stamp core.Stamp, own bool, err error) {
+func (s *Service) inspect(origin engine.Origin, seq uint64) (stamp engine.Stamp, own bool, err error) {
 	for entry, err := range s.store.Events(origin, seq-1, seq) {
-		if err != nil || entry.Kind != core.KindRecordSet || !entry.Room.IsZero() {
+		if err != nil || entry.Kind != engine.KindRecordSet || !entry.Room.IsZero() {
 			return entry.Stamp, false, err
 		}
 		event, err := entry.Load()
 		if err != nil {
 			return 0, false, err
 		}
-		record, ok := event.Payload.(*core.RecordSet)
-		stamp, own = entry.Stamp, ok && strings.HasPrefix(record.Type, core.RecordErasure)
+		record, ok := event.Payload.(*engine.RecordSet)
+		stamp, own = entry.Stamp, ok && strings.HasPrefix(record.Type, engine.RecordErasure)
 	}
 	return stamp, own, nil
 }
 
 // OfflineOrder returns an order for all events of a store that no engine has open.
-func OfflineOrder(log core.Log) (core.ID, error) {
-	var newest core.Stamp
+func OfflineOrder(log engine.Log) (engine.ID, error) {
+	var newest engine.Stamp
 	for origin, last := range log.Position().All() {
 		for entry, err := range log.Events(origin, last-1, last) {
 			if err != nil {
-				return core.ID{}, err
+				return engine.ID{}, err
 			}
 			newest = max(newest, entry.Stamp)
 		}
 	}
-	return core.MakeID(newest, math.MaxUint64), nil
+	return engine.MakeID(newest, math.MaxUint64), nil
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -87,7 +87,7 @@ func TestErasureContinuesAfterAFailure(t *testing.T) {
 		n.order()
 		n.sleep(period)
 		want(StateFailed, "the bucket refuses")
-		n.locked(func() { n.failure = &core.Error{Code: core.CodeUnavailable, Message: "no NATS"} })
+		n.locked(func() { n.failure = &engine.Error{Code: engine.CodeUnavailable, Message: "no NATS"} })
 		n.restart(0) // the store has finished, but the next step has not
 		n.sleep(time.Minute)
 		if want(StateWaiting, n.failure.Error()); n.service.Stats().Pending < period {
@@ -112,11 +112,11 @@ func TestLateEventErasesAgain(t *testing.T) {
 		n.order()
 		n.sleep(time.Minute)
 		n.wantPasses(1, "after the order")
-		late := &core.Event{Origin: 7, Seq: 1, Stamp: m.ID.Stamp() + 1, Kind: core.KindDeleted, Room: n.room, Payload: &core.Deleted{Message: m.ID}}
+		late := &engine.Event{Origin: 7, Seq: 1, Stamp: m.ID.Stamp() + 1, Kind: engine.KindDeleted, Room: n.room, Payload: &engine.Deleted{Message: m.ID}}
 		var err error
 		late.Data, err = n.Storage.EncodePayload(late.Payload)
 		n.must(err)
-		_, err = n.Apply(t.Context(), []*core.Event{late})
+		_, err = n.Apply(t.Context(), []*engine.Event{late})
 		n.must(err)
 		n.sleep(time.Minute)
 		n.wantPasses(2, "after a deletion from a node that was away")
@@ -126,8 +126,8 @@ func TestLateEventErasesAgain(t *testing.T) {
 func TestStatusOfMembers(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
 		n.setPeers(awayPeer, oldPeer, leader)
-		_, err := n.Update(t.Context(), func(u *core.Update) error {
-			earlier := progress{Order: core.MakeID(1, 1), State: StateDone}
+		_, err := n.Update(t.Context(), func(u *engine.Update) error {
+			earlier := progress{Order: engine.MakeID(1, 1), State: StateDone}
 			return errors.Join(reports.Set(u, server, "gone", earlier), reports.Set(u, server, awayPeer.ID, earlier), reports.Set(u, server, leader.ID, earlier))
 		})
 		n.must(err)
@@ -149,18 +149,18 @@ func TestStatusOfMembers(t *testing.T) {
 // stubPeers answer Latest as the test says.
 type stubPeers struct{ ahead, silent atomic.Bool }
 
-func (*stubPeers) Published([]*core.Event)  {}
-func (*stubPeers) Accepting() error         { return nil }
-func (*stubPeers) Present([]core.Presence)  {}
-func (*stubPeers) Relay(any)                {}
-func (*stubPeers) Expects(core.Origin) bool { return true }
-func (*stubPeers) Ready() bool              { return true }
+func (*stubPeers) Published([]*engine.Event)  {}
+func (*stubPeers) Accepting() error           { return nil }
+func (*stubPeers) Present([]engine.Presence)  {}
+func (*stubPeers) Relay(any)                  {}
+func (*stubPeers) Expects(engine.Origin) bool { return true }
+func (*stubPeers) Ready() bool                { return true }
 
-func (*stubPeers) Await(_ uint64, done func(core.Durability, error)) {
-	done(core.DurableLocal, nil)
+func (*stubPeers) Await(_ uint64, done func(engine.Durability, error)) {
+	done(engine.DurableLocal, nil)
 }
 
-func (s *stubPeers) Latest(context.Context) (p core.Position, enough bool) {
+func (s *stubPeers) Latest(context.Context) (p engine.Position, enough bool) {
 	if s.ahead.Load() {
 		p = p.With(7, 1)
 	}
@@ -189,11 +189,11 @@ func TestErasureWaitsUntilCaughtUp(t *testing.T) {
 		peers.silent.Store(true)
 		n.setPeers(awayPeer, Member{ID: "z2"})
 		for _, o := range []struct {
-			origin   core.Origin
+			origin   engine.Origin
 			explicit bool
 		}{{7, true}, {n.Storage.Origin(), false}} {
-			_, err := n.Update(t.Context(), func(u *core.Update) error {
-				return orders.Set(u, server, "", order{core.MakeID(n.Newest()+1, o.origin), n.service.now(), o.explicit})
+			_, err := n.Update(t.Context(), func(u *engine.Update) error {
+				return orders.Set(u, server, "", order{engine.MakeID(n.Newest()+1, o.origin), n.service.now(), o.explicit})
 			})
 			n.must(err)
 			want(StateWaiting, 1, "cut off, with an order that nobody gave here")

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -19,16 +19,16 @@ const (
 
 var (
 	// policies has a record of the server, and one of each room that differs from it.
-	policies = core.RecordType[setting]{Name: "retention", Owner: lifecycle.Server | lifecycle.Room}
+	policies = engine.RecordType[setting]{Name: "retention", Owner: lifecycle.Server | lifecycle.Room}
 	// policyIndex lists those rooms, by ID. The expirer repairs it after a room is deleted or restored.
-	policyIndex = core.RecordType[bool]{Name: "retention.room", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room}}
+	policyIndex = engine.RecordType[bool]{Name: "retention.room", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room}}
 )
 
 // policy says how long messages are kept.
 type policy struct {
 	Keep int64 `json:"keep_s"` // zero: forever
 	// Confirmed is when somebody agreed to the date of the preview. Earlier gaps do not apply.
-	Confirmed core.Stamp `json:"confirmed,omitempty"`
+	Confirmed engine.Stamp `json:"confirmed,omitempty"`
 }
 
 // shorter reports whether a keeps messages for less time than b.
@@ -52,22 +52,22 @@ func (s setting) inForce(ofServer policy) policy {
 	return limit
 }
 
-func serverPolicy(from core.Reader) (policy, error) {
+func serverPolicy(from engine.Reader) (policy, error) {
 	s, _, err := policies.Get(from, server, "")
 	return s.limit(policy{}), err
 }
 
-func roomSetting(from core.Reader, room core.ID) (setting, error) {
-	s, _, err := policies.Get(from, core.RecordOwner{Room: room}, "")
+func roomSetting(from engine.Reader, room engine.ID) (setting, error) {
+	s, _, err := policies.Get(from, engine.RecordOwner{Room: room}, "")
 	return s, err
 }
 
 // roomSettings returns the settings of the rooms in the index. That of a deleted room is zero.
-func roomSettings(from core.Reader) (map[core.ID]setting, error) {
+func roomSettings(from engine.Reader) (map[engine.ID]setting, error) {
 	index, err := policyIndex.List(from, server)
-	all := map[core.ID]setting{}
+	all := map[engine.ID]setting{}
 	for _, r := range index {
-		if room, bad := core.ParseID(r.Key); bad == nil && err == nil {
+		if room, bad := engine.ParseID(r.Key); bad == nil && err == nil {
 			all[room], err = roomSetting(from, room)
 		}
 	}
@@ -75,7 +75,7 @@ func roomSettings(from core.Reader) (map[core.ID]setting, error) {
 }
 
 // shortest returns the shortest retention in force, in seconds; zero if there is none.
-func shortest(from core.Reader) (int64, error) {
+func shortest(from engine.Reader) (int64, error) {
 	ofServer, err := serverPolicy(from)
 	if err != nil {
 		return 0, err
@@ -92,10 +92,10 @@ func shortest(from core.Reader) (int64, error) {
 
 // RetentionChanged tells clients to ask for a room's retention again.
 type RetentionChanged struct {
-	Type string  `json:"type"`
-	Room core.ID `json:"room,omitzero"` // absent: that of the server, and so of any room
+	Type string    `json:"type"`
+	Room engine.ID `json:"room,omitzero"` // absent: that of the server, and so of any room
 }
 
-func retentionChanged(r core.Record[setting], _ bool) *RetentionChanged {
+func retentionChanged(r engine.Record[setting], _ bool) *RetentionChanged {
 	return &RetentionChanged{"retention_changed", r.Owner.Room}
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -30,11 +30,11 @@ type Retention struct {
 
 // RetentionRoom is a room that has its own retention, or is on hold.
 type RetentionRoom struct {
-	Room    core.ID `json:"room"`
-	Name    string  `json:"name"` // empty for a direct or deleted room
-	Deleted bool    `json:"deleted,omitempty"`
-	Keep    *int64  `json:"keep_s" schema:"minimum=0"` // null: as the server; 0: forever
-	Hold    *Hold   `json:"hold,omitempty"`
+	Room    engine.ID `json:"room"`
+	Name    string    `json:"name"` // empty for a direct or deleted room
+	Deleted bool      `json:"deleted,omitempty"`
+	Keep    *int64    `json:"keep_s" schema:"minimum=0"` // null: as the server; 0: forever
+	Hold    *Hold     `json:"hold,omitempty"`
 }
 
 // own returns the retention of a room that differs from the server, or nil.
@@ -55,10 +55,10 @@ func getRetention(_ context.Context, c *feature.Call, _ feature.None) (Retention
 		return Retention{}, err
 	}
 	r := Retention{Keep: ofServer.Keep, Enabled: s.enabled(), StoreFormat: from.Format(), BlockedBy: s.blockers(), Rooms: []RetentionRoom{}}
-	rooms, delay, inUse := map[core.ID]RetentionRoom{}, now.delay(ofServer), ofServer.Keep != 0
+	rooms, delay, inUse := map[engine.ID]RetentionRoom{}, now.delay(ofServer), ofServer.Keep != 0
 	for id, own := range settings {
 		room, err := from.Room(id)
-		if errors.Is(err, core.ErrNotFound) || own == (setting{}) {
+		if errors.Is(err, engine.ErrNotFound) || own == (setting{}) {
 			continue
 		} else if err != nil {
 			return r, err
@@ -95,7 +95,7 @@ type RoomRetention struct {
 
 // authorize checks that the caller has a right in the room, and reports whether they administer the
 // server. Below /admin that suffices, also for archived and direct rooms.
-func authorize(c *feature.Call, right core.Right) (admin bool, err error) {
+func authorize(c *feature.Call, right engine.Right) (admin bool, err error) {
 	if c.Admin {
 		_, err = c.Engine.Store().Room(c.Room)
 		return true, err
@@ -105,7 +105,7 @@ func authorize(c *feature.Call, right core.Right) (admin bool, err error) {
 }
 
 func getRoomRetention(_ context.Context, c *feature.Call, _ feature.None) (r RoomRetention, err error) {
-	admin, err := authorize(c, core.RightRead)
+	admin, err := authorize(c, engine.RightRead)
 	if err != nil {
 		return r, err
 	}

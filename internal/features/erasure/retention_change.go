@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -37,11 +37,11 @@ type RetentionEnabling struct {
 // RetentionResult is what a change removes, or would remove.
 type RetentionResult struct {
 	// Applied is false for a preview. Nothing has changed then: repeat the request with confirm.
-	Applied   bool      `json:"applied"`
-	Messages  int64     `json:"messages" schema:"minimum=0"` // that are too old now
-	FileBytes int64     `json:"file_bytes" schema:"minimum=0"`
-	Rooms     int       `json:"rooms" schema:"minimum=0"` // that have such messages
-	Before    core.Time `json:"before,omitzero"`          // messages before this time go; absent unless the change shortens
+	Applied   bool        `json:"applied"`
+	Messages  int64       `json:"messages" schema:"minimum=0"` // that are too old now
+	FileBytes int64       `json:"file_bytes" schema:"minimum=0"`
+	Rooms     int         `json:"rooms" schema:"minimum=0"` // that have such messages
+	Before    engine.Time `json:"before,omitzero"`          // messages before this time go; absent unless the change shortens
 	// HeldRooms counts further rooms whose old messages go when their hold is lifted. Only for administrators.
 	HeldRooms int `json:"held_rooms,omitempty" schema:"minimum=1"`
 	// UpgradesStore is true for a change to store format 2, which older versions cannot open.
@@ -72,7 +72,7 @@ func setRetention(ctx context.Context, c *feature.Call, in RetentionChange) (Ret
 }
 
 func setRoomRetention(ctx context.Context, c *feature.Call, in RoomRetentionChange) (RetentionResult, error) {
-	admin, err := authorize(c, core.RightPromote)
+	admin, err := authorize(c, engine.RightPromote)
 	if err != nil {
 		return RetentionResult{}, err
 	}
@@ -87,7 +87,7 @@ type plan struct {
 	now       reading
 }
 
-func (c change) plan(s *Service, from core.Reader) (p plan, err error) {
+func (c change) plan(s *Service, from engine.Reader) (p plan, err error) {
 	var ofServer policy
 	if !c.Room.IsZero() {
 		if ofServer, err = serverPolicy(from); err != nil {
@@ -125,9 +125,9 @@ func (c change) checkOwner(limit policy) error {
 	switch {
 	case c.keep == nil:
 	case shorter(limit.Keep, *c.keep):
-		return &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("only an administrator can keep this room's messages for longer than %s", KeepText(limit.Keep))}
+		return &engine.Error{Code: engine.CodeForbidden, Message: fmt.Sprintf("only an administrator can keep this room's messages for longer than %s", KeepText(limit.Keep))}
 	case shorter(*c.keep, minOwnerKeep):
-		return &core.Error{Code: core.CodeForbidden, Message: "only an administrator can set a retention of less than an hour"}
+		return &engine.Error{Code: engine.CodeForbidden, Message: "only an administrator can set a retention of less than an hour"}
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 	enables := p.inForce.Keep != 0 && !s.enabled()
 	if r.UpgradesStore = enables && !s.hasFormat(); enables {
 		if !c.admin {
-			return r, &core.Error{Code: core.CodeForbidden, Message: "retention is not enabled on this server: ask an administrator to enable it"}
+			return r, &engine.Error{Code: engine.CodeForbidden, Message: "retention is not enabled on this server: ask an administrator to enable it"}
 		}
 		if err := s.checkMembers(); err != nil {
 			return r, err
@@ -164,12 +164,12 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 			return r, err
 		}
 	}
-	err = c.Update(ctx, func(u *core.Update) (err error) {
+	err = c.Update(ctx, func(u *engine.Update) (err error) {
 		if p, err = c.plan(s, u); err != nil {
 			return err
 		}
 		if p.shortens && !c.confirm {
-			return &core.Error{Code: core.CodeConflict, Message: "the retention has just been changed by somebody else: try again"}
+			return &engine.Error{Code: engine.CodeConflict, Message: "the retention has just been changed by somebody else: try again"}
 		}
 		return c.write(u, p)
 	})
@@ -181,11 +181,11 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 
 // unchanged gives a preview the position that every response to a write has.
 func unchanged(ctx context.Context, c *feature.Call) error {
-	return c.Update(ctx, func(*core.Update) error { return nil })
+	return c.Update(ctx, func(*engine.Update) error { return nil })
 }
 
-func (c change) write(u *core.Update, p plan) (err error) {
-	owner := core.RecordOwner{Room: c.Room}
+func (c change) write(u *engine.Update, p plan) (err error) {
+	owner := engine.RecordOwner{Room: c.Room}
 	if p.inForce.Keep != 0 {
 		err = timelines.Set(u, server, "", p.now.timeline)
 	}
@@ -203,7 +203,7 @@ func (c change) count(ctx context.Context, s *Service, p plan, r *RetentionResul
 	if r.Before = p.now.cutoff(p.inForce); s.store == nil {
 		return errNoService
 	}
-	add := func(room core.ID) error {
+	add := func(room engine.ID) error {
 		messages, bytes, err := s.store.CountBefore(ctx, room, r.Before)
 		if err != nil || messages == 0 {
 			return err
@@ -219,7 +219,7 @@ func (c change) count(ctx context.Context, s *Service, p plan, r *RetentionResul
 	if !c.Room.IsZero() {
 		return add(c.Room)
 	}
-	return s.store.OldestMessages(func(room, oldest core.ID, deleted bool) error {
+	return s.store.OldestMessages(func(room, oldest engine.ID, deleted bool) error {
 		if deleted || oldest.Time() >= r.Before {
 			return nil
 		}
@@ -254,7 +254,7 @@ func enableRetention(ctx context.Context, c *feature.Call, in RetentionEnabling)
 	return r, err
 }
 
-var errNoService = &core.Error{Code: core.CodeConflict, Message: "this program does not run klatch's retention: use klatch serve or klatch.Open"}
+var errNoService = &engine.Error{Code: engine.CodeConflict, Message: "this program does not run klatch's retention: use klatch serve or klatch.Open"}
 
 // blockers returns the members that prevent the change to format 2.
 func (s *Service) blockers() []ErasureNode {
@@ -289,7 +289,7 @@ func (s *Service) checkMembers() error {
 	if len(reasons) == 0 {
 		return nil
 	}
-	return &core.Error{Code: core.CodeConflict, Message: "retention needs store format 2, which every member must support; " + strings.Join(reasons, "; ")}
+	return &engine.Error{Code: engine.CodeConflict, Message: "retention needs store format 2, which every member must support; " + strings.Join(reasons, "; ")}
 }
 
 // KeepText returns a retention in its largest whole unit, such as "90 days".

@@ -6,16 +6,16 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
-var ofServer core.ID
+var ofServer engine.ID
 
-func wantCode(t *testing.T, err error, code core.Code, words ...string) {
+func wantCode(t *testing.T, err error, code engine.Code, words ...string) {
 	t.Helper()
-	if err == nil || core.AsError(err).Code != code {
+	if err == nil || engine.AsError(err).Code != code {
 		t.Fatalf("got %v, want %s", err, code)
 	}
 	for _, word := range words {
@@ -144,12 +144,12 @@ func TestOnlyOneNodeOfAMajorityExpires(t *testing.T) {
 func TestFormatNeedsEveryMember(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
 		_, err := n.keep(n.ann, n.room, time.Hour, true)
-		wantCode(t, err, core.CodeForbidden, "ask an administrator")
+		wantCode(t, err, engine.CodeForbidden, "ask an administrator")
 		n.setPeers(awayPeer, oldPeer, leader)
 		_, err = n.keep(n.admin, n.room, time.Hour, true)
-		wantCode(t, err, core.CodeConflict, "away.example", "cluster leave --node z1", "old.example", "upgrade it")
+		wantCode(t, err, engine.CodeConflict, "away.example", "cluster leave --node z1", "old.example", "upgrade it")
 		_, err = enableRetention(t.Context(), n.call(n.admin, ofServer), RetentionEnabling{Confirm: true})
-		wantCode(t, err, core.CodeConflict, "away.example")
+		wantCode(t, err, engine.CodeConflict, "away.example")
 		if r := n.retention(); r.Enabled || len(r.BlockedBy) != 2 || len(r.Rooms) != 0 {
 			t.Fatalf("%+v", r)
 		}
@@ -172,7 +172,7 @@ func TestOwnersOnlyShorten(t *testing.T) {
 				t.Fatalf("%+v, %v", r, err)
 			}
 		}
-		refused := func(d time.Duration, code core.Code) {
+		refused := func(d time.Duration, code engine.Code) {
 			t.Helper()
 			_, err := n.keep(n.ann, n.room, d, true)
 			wantCode(t, err, code)
@@ -180,10 +180,10 @@ func TestOwnersOnlyShorten(t *testing.T) {
 		_, err := holdRoom(t.Context(), n.call(n.admin, n.room), NewHold{})
 		n.must(err)
 		n.mustKeep(n.admin, ofServer, 10*time.Hour)
-		refused(11*time.Hour, core.CodeForbidden)
-		refused(0, core.CodeForbidden)
-		refused(time.Minute, core.CodeForbidden)
-		refused(-time.Second, core.CodeInvalidField)
+		refused(11*time.Hour, engine.CodeForbidden)
+		refused(0, engine.CodeForbidden)
+		refused(time.Minute, engine.CodeForbidden)
+		refused(-time.Second, engine.CodeInvalidField)
 		n.mustKeep(n.ann, n.room, 8*time.Hour)
 		want(8*time.Hour, 10*time.Hour)
 		n.mustKeep(n.admin, ofServer, 6*time.Hour)
@@ -191,7 +191,7 @@ func TestOwnersOnlyShorten(t *testing.T) {
 		n.mustKeep(n.admin, n.room, 0)
 		want(0, 0)
 		n.mustKeep(n.admin, n.room, 3*time.Hour)
-		refused(4*time.Hour, core.CodeForbidden)
+		refused(4*time.Hour, engine.CodeForbidden)
 		n.mustKeep(n.ann, n.room, 2*time.Hour)
 		_, err = setRoomRetention(t.Context(), n.call(n.ann, n.room), RoomRetentionChange{})
 		n.must(err)
@@ -203,18 +203,18 @@ func TestDeletedRoomsExpire(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
 		gone, held := n.AddRoom("gone", n.ann), n.AddRoom("held", n.ann)
 		n.mustKeep(n.admin, gone, duration(year))
-		for _, room := range []core.ID{n.room, gone, held} {
+		for _, room := range []engine.ID{n.room, gone, held} {
 			n.post(room)
 		}
 		synctest.Wait() // the new retention starts a pass, which must not see the room between deletion and hold
-		for _, room := range []core.ID{gone, held} {
+		for _, room := range []engine.ID{gone, held} {
 			_, err := rooms.DeleteRoom(t.Context(), n.Engine, n.ann, room)
 			n.must(err)
 		}
 		_, err := holdRoom(t.Context(), n.call(n.admin, held), NewHold{})
 		n.must(err)
-		_, err = holdRoom(t.Context(), n.call(n.admin, core.MakeID(1, 1)), NewHold{})
-		wantCode(t, err, core.CodeNotFound)
+		_, err = holdRoom(t.Context(), n.call(n.admin, engine.MakeID(1, 1)), NewHold{})
+		wantCode(t, err, engine.CodeNotFound)
 		n.sleep(maxTick + time.Minute)
 		n.want(gone, 0, "deleted")
 		n.want(held, 1, "deleted and on hold")
@@ -232,8 +232,8 @@ func TestRestoredRetentionCountsFromNow(t *testing.T) {
 		n.restart(duration(year))
 		_, err := enableRetention(t.Context(), n.call(n.admin, ofServer), RetentionEnabling{Confirm: true})
 		n.must(err)
-		_, err = n.Update(t.Context(), func(u *core.Update) error {
-			return policies.Set(u, core.RecordOwner{Room: n.room}, "", setting{Admin: &policy{Keep: 600, Confirmed: 1}})
+		_, err = n.Update(t.Context(), func(u *engine.Update) error {
+			return policies.Set(u, engine.RecordOwner{Room: n.room}, "", setting{Admin: &policy{Keep: 600, Confirmed: 1}})
 		})
 		n.must(err)
 		n.sleep(9 * time.Minute)
@@ -249,20 +249,20 @@ func TestRoomDoesNotExpireWhileItIsRestored(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
 		old := n.Newest()
 		n.sleep(2 * time.Hour)
-		n.mustKeep(n.admin, core.ID{}, time.Hour)
-		room, seq := core.MakeID(old, 7), uint64(0)
-		apply := func(kind core.Kind, user core.ID, payload any) {
+		n.mustKeep(n.admin, engine.ID{}, time.Hour)
+		room, seq := engine.MakeID(old, 7), uint64(0)
+		apply := func(kind engine.Kind, user engine.ID, payload any) {
 			data, err := n.Storage.EncodePayload(payload)
 			n.must(err)
-			_, err = n.Apply(t.Context(), []*core.Event{{Origin: 7, Seq: seq + 1, Stamp: old + core.Stamp(seq), Kind: kind, Room: room, User: user, Data: data}})
+			_, err = n.Apply(t.Context(), []*engine.Event{{Origin: 7, Seq: seq + 1, Stamp: old + engine.Stamp(seq), Kind: kind, Room: room, User: user, Data: data}})
 			n.must(err)
 			seq++
 		}
-		apply(core.KindRoomCreated, core.ID{}, &core.RoomCreated{Private: true})
-		apply(core.KindPosted, n.ann.User, &core.Posted{Body: "old"})
+		apply(engine.KindRoomCreated, engine.ID{}, &engine.RoomCreated{Private: true})
+		apply(engine.KindPosted, n.ann.User, &engine.Posted{Body: "old"})
 		n.sleep(10 * time.Minute)
 		n.want(room, 1, "before the copy has a name")
-		apply(core.KindRoomUpdated, core.ID{}, &core.RoomUpdated{Name: new("copy")})
+		apply(engine.KindRoomUpdated, engine.ID{}, &engine.RoomUpdated{Name: new("copy")})
 		n.sleep(10 * time.Minute)
 		n.want(room, 0, "when it is complete")
 	})

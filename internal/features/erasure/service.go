@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Config connects the feature to a node.
@@ -30,7 +30,7 @@ type Config struct {
 }
 
 // Step is one part of an erasure. It may call progress at any time.
-type Step func(ctx context.Context, order core.ID, progress func(phase string, done, total uint64)) error
+type Step func(ctx context.Context, order engine.ID, progress func(phase string, done, total uint64)) error
 
 // Member is a node of the cluster.
 type Member struct {
@@ -43,20 +43,20 @@ type Member struct {
 // expiryFormat is the store format that retention needs. Versions without it cannot erase either.
 const expiryFormat = 2
 
-// store is what the feature needs beyond core.Store. Package storage describes the methods.
+// store is what the feature needs beyond engine.Store. Package storage describes the methods.
 type store interface {
-	core.Store
+	engine.Store
 	Format() int
-	HasErased(order core.ID) (bool, error)
-	OldestMessages(fn func(room, oldest core.ID, roomDeleted bool) error) error
-	CountBefore(ctx context.Context, room core.ID, before core.Time) (messages, fileBytes int64, err error)
+	HasErased(order engine.ID) (bool, error)
+	OldestMessages(fn func(room, oldest engine.ID, roomDeleted bool) error) error
+	CountBefore(ctx context.Context, room engine.ID, before engine.Time) (messages, fileBytes int64, err error)
 }
 
 // Service does the feature's background work on one node.
 type Service struct {
 	// Fixed after Start.
 	Config
-	engine  *core.Engine
+	engine  *engine.Engine
 	log     *slog.Logger
 	store   store // nil: the service does not run
 	self    string
@@ -74,14 +74,14 @@ type Service struct {
 }
 
 // serviceOf returns the service of an engine. If none runs, the result only reads and writes records.
-func serviceOf(e *core.Engine) *Service {
-	if s := core.Slot[Service](e).Load(); s != nil {
+func serviceOf(e *engine.Engine) *Service {
+	if s := engine.Slot[Service](e).Load(); s != nil {
 		return s
 	}
 	return newService(e, Config{})
 }
 
-func newService(e *core.Engine, c Config) *Service {
+func newService(e *engine.Engine, c Config) *Service {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -90,7 +90,7 @@ func newService(e *core.Engine, c Config) *Service {
 	return s
 }
 
-func startService(e *core.Engine, config Config) (stop func() error, err error) {
+func startService(e *engine.Engine, config Config) (stop func() error, err error) {
 	if _, ok := e.Store().(store); !ok {
 		return nil, errors.New("the store cannot erase")
 	}
@@ -98,7 +98,7 @@ func startService(e *core.Engine, config Config) (stop func() error, err error) 
 }
 
 // Start runs the feature on a node until Close. The engine's store must be that of package storage.
-func Start(e *core.Engine, c Config) *Service {
+func Start(e *engine.Engine, c Config) *Service {
 	s := newService(e, c)
 	s.store = e.Store().(store)
 	s.load()
@@ -111,7 +111,7 @@ func Start(e *core.Engine, c Config) *Service {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
-	core.Slot[Service](e).Store(s)
+	engine.Slot[Service](e).Store(s)
 	for _, loop := range loops {
 		s.running.Go(func() { loop(ctx) })
 	}
@@ -122,7 +122,7 @@ func Start(e *core.Engine, c Config) *Service {
 func (s *Service) Close() error {
 	s.cancel()
 	s.running.Wait()
-	core.Slot[Service](s.engine).Store(nil)
+	engine.Slot[Service](s.engine).Store(nil)
 	return nil
 }
 
@@ -138,7 +138,7 @@ type Stats struct {
 // Stats returns the present figures.
 func (s *Service) Stats() Stats {
 	now, p := s.now(), s.current()
-	since := func(t core.Time) time.Duration {
+	since := func(t engine.Time) time.Duration {
 		if t == 0 {
 			return 0
 		}
@@ -165,7 +165,7 @@ func sleep(ctx context.Context, d time.Duration, wake ...<-chan struct{}) bool {
 	return ctx.Err() == nil
 }
 
-func (s *Service) now() core.Time { return core.Time(s.Now().UnixMilli()) }
+func (s *Service) now() engine.Time { return engine.Time(s.Now().UnixMilli()) }
 
 func (s *Service) members() []Member {
 	if s.Members == nil {
@@ -181,7 +181,7 @@ func (s *Service) obstacle() string {
 	switch {
 	case len(all) == 0 || s.engine.Serving() != nil:
 		return "this node has not caught up with its cluster"
-	case !core.IsMajority(len(reachable), len(all)) || s.engine.Alone():
+	case !engine.IsMajority(len(reachable), len(all)) || s.engine.Alone():
 		return "this node is not in contact with more than half of the members"
 	}
 	return ""
@@ -199,7 +199,7 @@ func (s *Service) catchUp(ctx context.Context) error {
 }
 
 func unavailable(reason string) error {
-	return &core.Error{Code: core.CodeUnavailable, Message: reason}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: reason}
 }
 
 // leads reports whether this node does the work that one node does for all. Two may believe so.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -20,25 +20,25 @@ const (
 )
 
 // reports has the progress of each node, by its ID.
-var reports = core.RecordType[progress]{Name: core.RecordErasure + "node", Owner: lifecycle.Server, Refs: lifecycle.Refs{"order": lifecycle.Other}}
+var reports = engine.RecordType[progress]{Name: engine.RecordErasure + "node", Owner: lifecycle.Server, Refs: lifecycle.Refs{"order": lifecycle.Other}}
 
 type progress struct {
-	Order    core.ID   `json:"order"`
-	State    string    `json:"state"`
-	Phase    string    `json:"phase,omitempty"`
-	Done     uint64    `json:"done,omitempty"`
-	Total    uint64    `json:"total,omitempty"`
-	Error    string    `json:"error,omitempty"`
-	Finished core.Time `json:"finished,omitzero"` // the last erasure, of whichever order
-	Since    core.Time `json:"since,omitzero"`    // when the node first had something to do; zero if it is done
+	Order    engine.ID   `json:"order"`
+	State    string      `json:"state"`
+	Phase    string      `json:"phase,omitempty"`
+	Done     uint64      `json:"done,omitempty"`
+	Total    uint64      `json:"total,omitempty"`
+	Error    string      `json:"error,omitempty"`
+	Finished engine.Time `json:"finished,omitzero"` // the last erasure, of whichever order
+	Since    engine.Time `json:"since,omitzero"`    // when the node first had something to do; zero if it is done
 }
 
 // Erasure is the last order, and how far the nodes are with it.
 type Erasure struct {
-	OrderedAt core.Time `json:"ordered_at,omitzero"` // absent before the first order
+	OrderedAt engine.Time `json:"ordered_at,omitzero"` // absent before the first order
 	// NextAt is the earliest time of the next order, which follows only if something has changed. It is
 	// absent if this node orders none by itself.
-	NextAt    core.Time     `json:"next_at,omitzero"`
+	NextAt    engine.Time   `json:"next_at,omitzero"`
 	Nodes     []ErasureNode `json:"nodes"`
 	HeldRooms []HeldRoom    `json:"held_rooms"` // erasure leaves these alone
 }
@@ -51,11 +51,11 @@ type ErasureNode struct {
 	// unsupported erases when it is back or upgraded. One that has failed tries again.
 	State string `json:"state" schema:"enum=done|erasing|waiting|away|unsupported|failed"`
 	// Phase is log, search, waiting (for a backup or export), tables, files or stream.
-	Phase      string    `json:"phase,omitempty"`
-	Done       uint64    `json:"done,omitempty"` // of the phase
-	Total      uint64    `json:"total,omitempty"`
-	FinishedAt core.Time `json:"finished_at,omitzero"` // its last erasure, which may be that of an earlier order
-	Error      string    `json:"error,omitempty"`
+	Phase      string      `json:"phase,omitempty"`
+	Done       uint64      `json:"done,omitempty"` // of the phase
+	Total      uint64      `json:"total,omitempty"`
+	FinishedAt engine.Time `json:"finished_at,omitzero"` // its last erasure, which may be that of an earlier order
+	Error      string      `json:"error,omitempty"`
 }
 
 // absence returns why a member cannot take part now, or "".
@@ -76,7 +76,7 @@ func getErasure(_ context.Context, c *feature.Call, _ feature.None) (Erasure, er
 func orderErasure(ctx context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
 	s := serviceOf(c.Engine)
 	members := s.members()
-	if err := c.Update(ctx, func(u *core.Update) error { return s.writeOrder(u, members, true) }); err != nil {
+	if err := c.Update(ctx, func(u *engine.Update) error { return s.writeOrder(u, members, true) }); err != nil {
 		return Erasure{}, err
 	}
 	return s.status()
@@ -133,7 +133,7 @@ func (s *Service) whyUnordered(last order) (string, error) {
 	if s.Every == 0 || reason == "" {
 		return "", nil
 	}
-	due, err := s.isDue(last, new(core.Position))
+	due, err := s.isDue(last, new(engine.Position))
 	if err != nil || !due {
 		return "", err
 	}

@@ -18,7 +18,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -28,15 +28,15 @@ import (
 const keptFor = 90 * 24 * time.Hour
 
 type owner struct {
-	User  core.ID   `json:"user"`
-	Until core.Time `json:"until"`
+	User  engine.ID   `json:"user"`
+	Until engine.Time `json:"until"`
 }
 
 var (
 	// reservations keep a name from others, by its hash. They outlive a deleted account.
-	reservations = core.RecordType[owner]{Name: "server.reserved-name", Owner: lifecycle.Server, Refs: lifecycle.Refs{"user": lifecycle.WeakUser}}
+	reservations = engine.RecordType[owner]{Name: "server.reserved-name", Owner: lifecycle.Server, Refs: lifecycle.Refs{"user": lifecycle.WeakUser}}
 	// owners has every former owner of a name. Older releases write only reservations.
-	owners = core.RecordType[owner]{
+	owners = engine.RecordType[owner]{
 		Name: "server.former-name", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other, lifecycle.User}, Refs: lifecycle.Refs{"user": lifecycle.User},
 	}
 )
@@ -50,31 +50,31 @@ var Feature = feature.Feature{
 	}},
 }
 
-// Install lets an engine resolve former names. engine.Open calls it.
-func Install(e *core.Engine) {
-	core.Slot[func(*core.Engine, string) (core.ID, error)](e).Store(new(lastOwner))
-	core.Slot[func(*core.Engine, core.Message) (map[string]core.ID, error)](e).Store(new(inMessage))
+// Install lets an engine resolve former names.
+func Install(e *engine.Engine) {
+	engine.Slot[func(*engine.Engine, string) (engine.ID, error)](e).Store(new(lastOwner))
+	engine.Slot[func(*engine.Engine, engine.Message) (map[string]engine.ID, error)](e).Store(new(inMessage))
 }
 
-func hash(name string) string { return core.DerivedID("reserved name", name).String() }
+func hash(name string) string { return engine.DerivedID("reserved name", name).String() }
 
-func newOwner(b *core.Batch, u core.User) owner {
-	return owner{u.ID, b.Stamp().Time() + core.Time(keptFor.Milliseconds())}
+func newOwner(b *engine.Batch, u engine.User) owner {
+	return owner{u.ID, b.Stamp().Time() + engine.Time(keptFor.Milliseconds())}
 }
 
 // Remember stores the name that a user is about to lose.
-func Remember(b *core.Batch, u core.User) error {
-	return owners.SetIn(b, core.OfServer, hash(u.Username)+"/"+u.ID.String(), newOwner(b, u))
+func Remember(b *engine.Batch, u engine.User) error {
+	return owners.SetIn(b, engine.OfServer, hash(u.Username)+"/"+u.ID.String(), newOwner(b, u))
 }
 
 // Reserve keeps that name from others.
-func Reserve(b *core.Batch, u core.User) error {
-	return reservations.SetIn(b, core.OfServer, hash(u.Username), newOwner(b, u))
+func Reserve(b *engine.Batch, u engine.User) error {
+	return reservations.SetIn(b, engine.OfServer, hash(u.Username), newOwner(b, u))
 }
 
 // Reserved reports whether a name is reserved for another user.
-func Reserved(b *core.Batch, name string, user core.ID) (bool, error) {
-	r, found, err := reservations.Get(b.Tx, core.OfServer, hash(name))
+func Reserved(b *engine.Batch, name string, user engine.ID) (bool, error) {
+	r, found, err := reservations.Get(b.Tx, engine.OfServer, hash(name))
 	return found && r.User != user && r.Until > b.Stamp().Time(), err
 }
 
@@ -84,13 +84,13 @@ func Details(before, after string) map[string]string {
 }
 
 // index has the owners by hash, the latest first.
-var index = core.Derived[map[string][]owner]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (map[string][]owner, error) {
+var index = engine.Derived[map[string][]owner]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[string][]owner, error) {
 	marks.Add(e, reservations.Subject(e))
 	marks.Add(e, owners.Subject(e))
-	reserved, err1 := reservations.List(e.Store(), core.OfServer)
-	all, err2 := owners.List(e.Store(), core.OfServer)
+	reserved, err1 := reservations.List(e.Store(), engine.OfServer)
+	all, err2 := owners.List(e.Store(), engine.OfServer)
 	all = append(all, reserved...)
-	slices.SortFunc(all, func(a, b core.Record[owner]) int { return cmp.Compare(b.Value.Until, a.Value.Until) })
+	slices.SortFunc(all, func(a, b engine.Record[owner]) int { return cmp.Compare(b.Value.Until, a.Value.Until) })
 	byHash := map[string][]owner{}
 	for _, r := range all {
 		key, _, _ := strings.Cut(r.Key, "/")
@@ -99,8 +99,8 @@ var index = core.Derived[map[string][]owner]{Build: func(e *core.Engine, _ core.
 	return byHash, cmp.Or(err1, err2)
 }}
 
-func ownersOf(e *core.Engine, name string) ([]owner, error) {
-	byHash, err := index.Get(e, core.ID{})
+func ownersOf(e *engine.Engine, name string) ([]owner, error) {
+	byHash, err := index.Get(e, engine.ID{})
 	if len(byHash) == 0 || name == "channel" {
 		return nil, err
 	}
@@ -111,27 +111,27 @@ func ownersOf(e *core.Engine, name string) ([]owner, error) {
 	return found, err
 }
 
-func lastOwner(e *core.Engine, name string) (core.ID, error) {
+func lastOwner(e *engine.Engine, name string) (engine.ID, error) {
 	found, err := ownersOf(e, name)
 	if len(found) > 0 && e.Now().Before(found[0].Until.Std()) {
 		if standing, err := e.Store().Standing(found[0].User); !standing.Deleted {
 			return found[0].User, err
 		}
 	}
-	return core.ID{}, core.FirstError(err, core.ErrNotFound)
+	return engine.ID{}, engine.FirstError(err, engine.ErrNotFound)
 }
 
-func inMessage(e *core.Engine, m core.Message) (map[string]core.ID, error) {
-	users := map[string]core.ID{}
+func inMessage(e *engine.Engine, m engine.Message) (map[string]engine.ID, error) {
+	users := map[string]engine.ID{}
 	for _, name := range mentions.Names(m.Body) {
 		found, err := ownersOf(e, name)
 		if i := slices.IndexFunc(found, func(o owner) bool { return slices.Contains(m.Mentions, o.User) }); i >= 0 {
-			var present core.ID
+			var present engine.ID
 			if present, err = e.Store().UserNamed(name); !slices.Contains(m.Mentions, present) {
 				users[name] = found[i].User
 			}
 		}
-		if core.IgnoreNotFound(err) != nil {
+		if engine.IgnoreNotFound(err) != nil {
 			return nil, err
 		}
 	}
@@ -140,8 +140,8 @@ func inMessage(e *core.Engine, m core.Message) (map[string]core.ID, error) {
 
 // FormerName is a name in a message, and the user whom it mentions although they no longer have it.
 type FormerName struct {
-	Name string  `json:"name" schema:"ShownName"`
-	User core.ID `json:"user"`
+	Name string    `json:"name" schema:"ShownName"`
+	User engine.ID `json:"user"`
 }
 
 // FormerNameList is in order of name.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/formernames"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -19,7 +19,7 @@ func newTeam(t *testing.T) *enginetest.Team {
 	return enginetest.NewTeam(t, formernames.Feature, selfservice.Feature)
 }
 
-func mentions(t *testing.T, m core.Message, want ...core.ID) {
+func mentions(t *testing.T, m engine.Message, want ...engine.ID) {
 	t.Helper()
 	if !slices.Equal(m.Mentions, want) {
 		t.Errorf("%q mentions %v, want %v", m.Body, m.Mentions, want)
@@ -46,10 +46,10 @@ func TestRenamingKeepsMentions(t *testing.T) {
 				t.Errorf("the former name leads to %+v: %v", u, err)
 			}
 			_, err := x.FindInvitee(x.Ann, "ada")
-			enginetest.Refusal(t, err, core.CodeNotFound)
+			enginetest.Refusal(t, err, engine.CodeNotFound)
 
-			x.Refused(enginetest.As(x.Bob), "changeUsername", `{"username":"ada"}`, core.CodeConflict)
-			x.Refused(enginetest.As(core.TheOperator), "adminSetGroup", `{"name":"ada"}`, core.CodeConflict)
+			x.Refused(enginetest.As(x.Bob), "changeUsername", `{"username":"ada"}`, engine.CodeConflict)
+			x.Refused(enginetest.As(engine.TheOperator), "adminSetGroup", `{"name":"ada"}`, engine.CodeConflict)
 
 			x.Ahead.Store(int64(91 * 24 * time.Hour))
 			mentions(t, x.AddPost(x.Ann, x.Tea, "@ada"))
@@ -70,7 +70,7 @@ func TestUsersCaptureNoMention(t *testing.T) {
 	x := newTeam(t)
 	x.Do(enginetest.As(x.Root), "adminSetGroup", `{"name":"oncall","add":["ann"]}`)
 	for _, name := range []string{"oncall", "channel"} {
-		x.Refused(enginetest.As(x.Bob), "changeUsername", `{"username":"`+name+`"}`, core.CodeConflict)
+		x.Refused(enginetest.As(x.Bob), "changeUsername", `{"username":"`+name+`"}`, engine.CodeConflict)
 		token, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{Issuer: "https://id.example.org", Subject: name, Username: name}, "")
 		x.Must(err)
 		if u, _ := x.Store().User(x.Identify(token).User); !strings.HasPrefix(u.Username, name+"-") {
@@ -91,8 +91,8 @@ func TestGuestsLearnNoNames(t *testing.T) {
 	x.Must(err)
 	x.Succeeds(rooms.Leave(t.Context(), x.Engine, x.Bob, general))
 	for _, name := range []string{"cyd", "cyd.c", "nobody"} {
-		x.Refused(enginetest.As(x.Bob), "changeUsername", `{"username":"`+name+`"}`, core.CodeForbidden)
+		x.Refused(enginetest.As(x.Bob), "changeUsername", `{"username":"`+name+`"}`, engine.CodeForbidden)
 		_, err := x.FindUserOf(x.Bob, name)
-		enginetest.Refusal(t, err, core.CodeNotFound)
+		enginetest.Refusal(t, err, engine.CodeNotFound)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -22,26 +22,26 @@ type GroupChange struct {
 }
 
 var (
-	errAppMode = &core.Error{Code: core.CodeConflict, Message: "in app mode there are no groups"}
-	errDirect  = &core.Error{Code: core.CodeConflict, Message: "the members of a direct room cannot change"}
-	errTaken   = &core.Error{Code: core.CodeConflict, Message: "this name already mentions a user or a whole room", Fields: []core.FieldError{{Field: "name", Code: "taken"}}}
+	errAppMode = &engine.Error{Code: engine.CodeConflict, Message: "in app mode there are no groups"}
+	errDirect  = &engine.Error{Code: engine.CodeConflict, Message: "the members of a direct room cannot change"}
+	errTaken   = &engine.Error{Code: engine.CodeConflict, Message: "this name already mentions a user or a whole room", Fields: []engine.FieldError{{Field: "name", Code: "taken"}}}
 )
 
 func checkName(name string) error {
-	switch err := core.CheckName("name", name); {
+	switch err := engine.CheckName("name", name); {
 	case err != nil:
 		return err
 	case strings.Trim(name, "-_.") != name: // a mention would end before it
 		return feature.Invalid("name", "malformed", "name must begin and end with a letter or digit")
-	case name == "channel" || core.CheckUsername(name) != nil:
+	case name == "channel" || engine.CheckUsername(name) != nil:
 		return errTaken
 	}
 	return nil
 }
 
 // isFormerName asks package formernames, which imports this one.
-func isFormerName(e *core.Engine, name string) bool {
-	lastOwner := core.Slot[func(*core.Engine, string) (core.ID, error)](e).Load()
+func isFormerName(e *engine.Engine, name string) bool {
+	lastOwner := engine.Slot[func(*engine.Engine, string) (engine.ID, error)](e).Load()
 	if lastOwner == nil {
 		return false
 	}
@@ -49,7 +49,7 @@ func isFormerName(e *core.Engine, name string) bool {
 	return err == nil
 }
 
-func find(e *core.Engine, field string, refs []string) (ids []core.ID, err error) {
+func find(e *engine.Engine, field string, refs []string) (ids []engine.ID, err error) {
 	if len(refs) > feature.MaxNamed {
 		return nil, feature.Invalid(field, "too_long", "too many users in the request")
 	}
@@ -64,7 +64,7 @@ func find(e *core.Engine, field string, refs []string) (ids []core.ID, err error
 }
 
 func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err error) {
-	e, name := c.Engine, core.NormalName(in.Name)
+	e, name := c.Engine, engine.NormalName(in.Name)
 	if e.AppMode() {
 		return Group{}, errAppMode
 	}
@@ -77,15 +77,15 @@ func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err err
 	former := isFormerName(e, name)
 	var g group
 	named := sorted(slices.Concat(added, removed))
-	c.Receipt, err = e.WriteSized(ctx, core.MaxRecordValue+len(named)*core.WriteOverhead, func(b *core.Batch) (err error) {
+	c.Receipt, err = e.WriteSized(ctx, engine.MaxRecordValue+len(named)*engine.WriteOverhead, func(b *engine.Batch) (err error) {
 		g, err = load(b.Tx, idOf(name))
-		created := errors.Is(err, core.ErrNotFound)
+		created := errors.Is(err, engine.ErrNotFound)
 		switch {
 		case !created:
 		case len(added) == 0 && len(removed) > 0: // probably a typo
 			err = feature.Invalid("name", "unknown", fmt.Sprintf("there is no group %q", name))
 		case former:
-			err = &core.Error{Code: core.CodeConflict, Message: "this name mentions its former owner for 90 days after the rename", Fields: errTaken.Fields}
+			err = &engine.Error{Code: engine.CodeConflict, Message: "this name mentions its former owner for 90 days after the rename", Fields: errTaken.Fields}
 		default:
 			g, err = create(b, name)
 		}
@@ -96,14 +96,14 @@ func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err err
 		switch {
 		case err != nil || in.Claim == nil:
 		case claim == "":
-			err = claims.RemoveIn(b, core.OfServer, g.key)
+			err = claims.RemoveIn(b, engine.OfServer, g.key)
 		default:
-			err = claims.SetIn(b, core.OfServer, g.key, claim)
+			err = claims.SetIn(b, engine.OfServer, g.key, claim)
 		}
 		if err != nil || !created && slices.Equal(before, g.Listed) {
 			return err
 		}
-		return records.SetIn(b, core.OfServer, g.ID.String(), g)
+		return records.SetIn(b, engine.OfServer, g.ID.String(), g)
 	})
 	if err != nil {
 		return Group{}, err
@@ -121,16 +121,16 @@ func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err err
 }
 
 // create returns a new group, whose record the caller saves.
-func create(b *core.Batch, name string) (group, error) {
+func create(b *engine.Batch, name string) (group, error) {
 	g := group{ID: idOf(name), Name: name}
-	all, err := b.Tx.Records(core.ID{}, records.Name)
+	all, err := b.Tx.Records(engine.ID{}, records.Name)
 	_, unnamed := b.Tx.UserNamed(name)
-	switch err = cmp.Or(err, core.IgnoreNotFound(unnamed)); {
+	switch err = cmp.Or(err, engine.IgnoreNotFound(unnamed)); {
 	case err != nil:
 	case unnamed == nil:
 		err = errTaken
 	case len(all) >= maxGroups:
-		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("the limit of %d is reached: remove one first", maxGroups), Err: core.ErrRecordLimit}
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("the limit of %d is reached: remove one first", maxGroups), Err: engine.ErrRecordLimit}
 	default:
 		err = g.renew(b)
 	}
@@ -138,7 +138,7 @@ func create(b *core.Batch, name string) (group, error) {
 }
 
 // change adds the named people, except those whom it removes. It replaces Listed with a new slice.
-func (g *group) change(b *core.Batch, by core.ID, named, removed []core.ID) error {
+func (g *group) change(b *engine.Batch, by engine.ID, named, removed []engine.ID) error {
 	listed, err1 := withoutDeleted(b.Tx, g.Listed)
 	named, err2 := withoutDeleted(b.Tx, named)
 	err := cmp.Or(err1, err2)
@@ -167,15 +167,15 @@ func (g *group) change(b *core.Batch, by core.ID, named, removed []core.ID) erro
 }
 
 func remove(ctx context.Context, c *feature.Call, none feature.None) (_ feature.None, err error) {
-	var rooms []core.ID
-	c.Receipt, err = c.Engine.Write(ctx, func(b *core.Batch) error {
+	var rooms []engine.ID
+	c.Receipt, err = c.Engine.Write(ctx, func(b *engine.Batch) error {
 		g, err1 := load(b.Tx, c.Object)
 		all, err2 := attachedRooms(b.Store())
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
 		rooms = all[g.key]
-		return cmp.Or(records.RemoveIn(b, core.OfServer, g.ID.String()), g.renew(b))
+		return cmp.Or(records.RemoveIn(b, engine.OfServer, g.ID.String()), g.renew(b))
 	})
 	for i := 0; err == nil && i < len(rooms); i++ {
 		err = reconcileRoom(ctx, c, rooms[i])
@@ -183,7 +183,7 @@ func remove(ctx context.Context, c *feature.Call, none feature.None) (_ feature.
 	return none, err
 }
 
-func reconcileRoom(ctx context.Context, c *feature.Call, room core.ID) error {
+func reconcileRoom(ctx context.Context, c *feature.Call, room engine.ID) error {
 	users, err := outdated(c.Engine, room)
 	if err != nil || c.Engine.AppMode() {
 		return err
@@ -197,20 +197,20 @@ func attach(on bool) feature.Handler {
 		if c.Engine.AppMode() {
 			return none, errAppMode
 		}
-		err := c.Update(ctx, func(u *core.Update) error {
+		err := c.Update(ctx, func(u *engine.Update) error {
 			g, err1 := load(u, c.Object)
 			r, err2 := u.Room(c.Room)
 			switch err := cmp.Or(err1, err2); {
 			case err != nil:
 				return err
 			case !on:
-				return attachments.Remove(u, core.OfServer, g.attachmentKey(r.ID))
+				return attachments.Remove(u, engine.OfServer, g.attachmentKey(r.ID))
 			case r.Direct:
 				return errDirect
 			case r.Archived:
-				return core.ErrArchived
+				return engine.ErrArchived
 			}
-			return attachments.Set(u, core.OfServer, g.attachmentKey(r.ID), true)
+			return attachments.Set(u, engine.OfServer, g.attachmentKey(r.ID), true)
 		})
 		if err != nil {
 			return none, err

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -13,7 +13,7 @@ import (
 const maxClaim = 500
 
 // claims has the NAME=VALUE that a group follows, by group.key.
-var claims = core.RecordType[string]{Name: "server.group-claim", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other, lifecycle.Other}}
+var claims = engine.RecordType[string]{Name: "server.group-claim", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other, lifecycle.Other}}
 
 func parseClaim(text *string) (string, error) {
 	if text == nil || *text == "" {
@@ -23,7 +23,7 @@ func parseClaim(text *string) (string, error) {
 	if name, value = strings.TrimSpace(name), strings.TrimSpace(value); name == "" || value == "" || strings.Contains(value, ","+name+"=") {
 		return "", feature.Invalid("claim", "malformed", "claim must be one NAME=VALUE, such as groups=design")
 	}
-	return name + "=" + value, core.CheckText("claim", *text, 1, maxClaim)
+	return name + "=" + value, engine.CheckText("claim", *text, 1, maxClaim)
 }
 
 // follower is a group that follows a claim.
@@ -33,14 +33,14 @@ type follower struct {
 }
 
 // followers leaves a sign-on one read for each of them.
-var followers = core.Derived[[]follower]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (list []follower, err error) {
-	for _, s := range []core.Subject{records.Subject(e), generations.Subject(e), claims.Subject(e)} {
+var followers = engine.Derived[[]follower]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (list []follower, err error) {
+	for _, s := range []engine.Subject{records.Subject(e), generations.Subject(e), claims.Subject(e)} {
 		marks.Add(e, s)
 	}
-	all, err := claims.List(e.Store(), core.OfServer)
+	all, err := claims.List(e.Store(), engine.OfServer)
 	for _, r := range all {
 		g, failed := load(e.Store(), idAt(r.Key, 0))
-		if err = cmp.Or(err, core.IgnoreNotFound(failed)); g.key == r.Key {
+		if err = cmp.Or(err, engine.IgnoreNotFound(failed)); g.key == r.Key {
 			list = append(list, follower{g, r.Value})
 		}
 	}
@@ -48,11 +48,11 @@ var followers = core.Derived[[]follower]{Build: func(e *core.Engine, _ core.ID, 
 }}
 
 // Claims returns the claims that groups follow, with unknown results.
-func Claims(e *core.Engine) (claimcheck.Results, error) {
+func Claims(e *engine.Engine) (claimcheck.Results, error) {
 	if e.AppMode() {
 		return nil, nil
 	}
-	all, err := followers.Get(e, core.ID{})
+	all, err := followers.Get(e, engine.ID{})
 	results := make(claimcheck.Results, len(all))
 	for _, f := range all {
 		results[f.claim] = claimcheck.Unknown
@@ -61,11 +61,11 @@ func Claims(e *core.Engine) (claimcheck.Results, error) {
 }
 
 // WouldLeave reports whether Follow would remove a person from a group.
-func WouldLeave(e *core.Engine, from core.Reader, user core.ID, results claimcheck.Results) (bool, error) {
+func WouldLeave(e *engine.Engine, from engine.Reader, user engine.ID, results claimcheck.Results) (bool, error) {
 	if len(results) == 0 {
 		return false, nil
 	}
-	all, err := followers.Get(e, core.ID{})
+	all, err := followers.Get(e, engine.ID{})
 	if err != nil {
 		return false, err
 	}
@@ -83,8 +83,8 @@ func WouldLeave(e *core.Engine, from core.Reader, user core.ID, results claimche
 // Follow updates a person's groups and rooms at a sign-on. A person who is not admitted only leaves.
 //
 // It never writes a group's own record, whose notice goes to everybody.
-func Follow(e *core.Engine, b *core.Batch, user core.ID, results claimcheck.Results, admitted bool) error {
-	all, err := followers.Get(e, core.ID{})
+func Follow(e *engine.Engine, b *engine.Batch, user engine.ID, results claimcheck.Results, admitted bool) error {
+	all, err := followers.Get(e, engine.ID{})
 	var changed []group
 	for i := 0; err == nil && i < len(all); i++ {
 		var in bool
@@ -95,12 +95,12 @@ func Follow(e *core.Engine, b *core.Batch, user core.ID, results claimcheck.Resu
 			continue
 		}
 		g, missing := load(b.Tx, all[i].ID) // the batch may have changed it
-		switch err = core.IgnoreNotFound(missing); {
+		switch err = engine.IgnoreNotFound(missing); {
 		case err != nil || g.key != all[i].key:
 		case joins:
-			changed, err = append(changed, g), cmp.Or(g.add(b, user, false), g.audit(b, core.ID{}, "provider_join_group", user))
+			changed, err = append(changed, g), cmp.Or(g.add(b, user, false), g.audit(b, engine.ID{}, "provider_join_group", user))
 		default:
-			changed, err = append(changed, g), cmp.Or(g.remove(b, user), g.audit(b, core.ID{}, "provider_leave_group", user))
+			changed, err = append(changed, g), cmp.Or(g.remove(b, user), g.audit(b, engine.ID{}, "provider_leave_group", user))
 		}
 	}
 	if err != nil {
@@ -109,6 +109,6 @@ func Follow(e *core.Engine, b *core.Batch, user core.ID, results claimcheck.Resu
 	return applyToUser(b, user, changed)
 }
 
-func (g *group) audit(b *core.Batch, by core.ID, action string, user core.ID) error {
-	return core.AuditIn(b, core.AuditEntry{Action: action, By: by, User: user, Object: g.ID.String(), Details: map[string]string{"name": g.Name}})
+func (g *group) audit(b *engine.Batch, by engine.ID, action string, user engine.ID) error {
+	return engine.AuditIn(b, engine.AuditEntry{Action: action, By: by, User: user, Object: g.ID.String(), Details: map[string]string{"name": g.Name}})
 }

@@ -6,21 +6,21 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // groupsByRoom caches the attached groups of all rooms, in order of name.
-var groupsByRoom = core.Derived[map[core.ID][]group]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (map[core.ID][]group, error) {
-	for _, s := range []core.Subject{records.Subject(e), generations.Subject(e), attachments.Subject(e)} {
+var groupsByRoom = engine.Derived[map[engine.ID][]group]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[engine.ID][]group, error) {
+	for _, s := range []engine.Subject{records.Subject(e), generations.Subject(e), attachments.Subject(e)} {
 		marks.Add(e, s)
 	}
-	all, err := catalog.Get(e, core.ID{})
+	all, err := catalog.Get(e, engine.ID{})
 	if len(all) == 0 || err != nil {
 		return nil, err
 	}
 	attached, err := attachedRooms(e.Store())
-	byRoom := map[core.ID][]group{}
+	byRoom := map[engine.ID][]group{}
 	for _, g := range all {
 		for _, room := range attached[g.key] {
 			byRoom[room] = append(byRoom[room], g)
@@ -29,17 +29,17 @@ var groupsByRoom = core.Derived[map[core.ID][]group]{Build: func(e *core.Engine,
 	return byRoom, err
 }}
 
-// Granting returns core.Member.Group for a page of a room's members, or nil if the caller sees none. The result
+// Granting returns engine.Member.Group for a page of a room's members, or nil if the caller sees none. The result
 // is shared. A room without groups costs no read, and neither does a page that was listed before.
-func Granting(e *core.Engine, who *core.Identity, room core.ID, users []core.ID) ([]string, error) {
-	if byRoom, err := groupsByRoom.Get(e, core.ID{}); err != nil || byRoom[room] == nil || e.Restricted(who) || core.ScopeOf(who).HasRooms() {
+func Granting(e *engine.Engine, who *engine.Identity, room engine.ID, users []engine.ID) ([]string, error) {
+	if byRoom, err := groupsByRoom.Get(e, engine.ID{}); err != nil || byRoom[room] == nil || e.Restricted(who) || engine.ScopeOf(who).HasRooms() {
 		return nil, err
 	}
 	page := sha256.New()
 	for i := range users {
 		page.Write(users[i][:])
 	}
-	names, err := core.Part(e, page.Sum(slices.Concat([]byte("granting"), room[:])), nil, func(marks *core.Marks) (*[]string, int, error) {
+	names, err := engine.Part(e, page.Sum(slices.Concat([]byte("granting"), room[:])), nil, func(marks *engine.Marks) (*[]string, int, error) {
 		for _, s := range append(subjects(e), attachments.Subject(e), seats.Subject(e)) {
 			marks.Add(e, s)
 		}
@@ -50,18 +50,18 @@ func Granting(e *core.Engine, who *core.Identity, room core.ID, users []core.ID)
 	return *names, err
 }
 
-func readGranting(e *core.Engine, room core.ID, users []core.ID) ([]string, error) {
+func readGranting(e *engine.Engine, room engine.ID, users []engine.ID) ([]string, error) {
 	names := make([]string, len(users))
-	byRoom, err := groupsByRoom.Get(e, core.ID{})
+	byRoom, err := groupsByRoom.Get(e, engine.ID{})
 	for _, g := range byRoom[room] {
 		people, failed := rosters.Get(e, g.ID)
 		err = cmp.Or(err, failed)
 		for i := 0; err == nil && i < len(users); i++ {
-			if names[i] != "" || !core.HasID(people, users[i]) {
+			if names[i] != "" || !engine.HasID(people, users[i]) {
 				continue
 			}
 			var seated bool
-			if _, seated, err = seats.Get(e.Store(), core.OfServer, keyOf(room, users[i])); seated {
+			if _, seated, err = seats.Get(e.Store(), engine.OfServer, keyOf(room, users[i])); seated {
 				names[i] = g.Name
 			}
 		}
@@ -70,8 +70,8 @@ func readGranting(e *core.Engine, room core.ID, users []core.ID) ([]string, erro
 }
 
 // Label sets Group in a page of a room's members.
-func Label(e *core.Engine, who *core.Identity, room core.ID, page []core.Member) error {
-	users := make([]core.ID, len(page))
+func Label(e *engine.Engine, who *engine.Identity, room engine.ID, page []engine.Member) error {
+	users := make([]engine.ID, len(page))
 	for i := range page {
 		users[i] = page[i].ID
 	}
@@ -82,7 +82,7 @@ func Label(e *core.Engine, who *core.Identity, room core.ID, page []core.Member)
 	return err
 }
 
-var errNoMember = &core.Error{Code: core.CodeConflict, Message: "the user is not a member of this room: add them first"}
+var errNoMember = &engine.Error{Code: engine.CodeConflict, Message: "the user is not a member of this room: add them first"}
 
 // Keep is the handler that makes a membership permanent.
 func Keep(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
@@ -91,12 +91,12 @@ func Keep(ctx context.Context, c *feature.Call, none feature.None) (feature.None
 		return none, err
 	}
 	c.User = user.ID
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		_, err1 := u.Room(c.Room)
 		role, err2 := u.Role(c.Room, user.ID)
-		if err := cmp.Or(err1, err2); err != nil || role == core.RoleNone { // their seat keeps them out
-			return core.FirstError(err, errNoMember)
+		if err := cmp.Or(err1, err2); err != nil || role == engine.RoleNone { // their seat keeps them out
+			return engine.FirstError(err, errNoMember)
 		}
-		return seats.Remove(u, core.OfServer, keyOf(c.Room, user.ID))
+		return seats.Remove(u, engine.OfServer, keyOf(c.Room, user.ID))
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -14,12 +14,12 @@ import (
 
 func TestAddingAgainKeepsTheGrant(t *testing.T) {
 	x := newTeam(t)
-	again := func(who *core.Identity, op, input string) {
+	again := func(who *engine.Identity, op, input string) {
 		t.Helper()
 		x.grant("design", `"add":["cyd"]`)
 		x.Do(enginetest.Naming(who, "cyd"), op, input)
 		x.set("design", `"remove":["cyd"]`)
-		if role, err := x.Store().Role(x.Tea, x.Cyd.User); err != nil || role != core.RoleNone {
+		if role, err := x.Store().Role(x.Tea, x.Cyd.User); err != nil || role != engine.RoleNone {
 			t.Fatalf("after %s %s cyd stays as a %s: %v", op, input, role, err)
 		}
 	}
@@ -34,7 +34,7 @@ func TestPermanentMembership(t *testing.T) {
 	x := newTeam(t)
 	x.grant("design", `"add":["cyd","root"]`)
 	x.Succeeds(rooms.Leave(t.Context(), x.Engine, x.Root, x.Tea))
-	x.Refused(enginetest.Naming(x.Root, "root"), "adminKeepMember", "", core.CodeConflict)
+	x.Refused(enginetest.Naming(x.Root, "root"), "adminKeepMember", "", engine.CodeConflict)
 	x.Do(enginetest.Naming(x.Root, "cyd"), "adminKeepMember", "")
 	x.has("ann bob cyd")
 	x.Do(x.about("design"), "adminDeleteGroup", "")
@@ -74,7 +74,7 @@ func TestListsShowGrants(t *testing.T) {
 	x.Do(x.Managing(x.Bob.User), "adminChangeUser", `{"role":"guest"}`)
 	call := x.about("sales")
 	call.Who, call.Admin, call.Query = x.Bob, false, url.Values{"user": {x.Cyd.User.String()}}
-	x.Refused(call, "getGroup", "", core.CodeNotFound)
+	x.Refused(call, "getGroup", "", engine.CodeNotFound)
 	for _, op := range []string{"listMembers", "listGroupNames", "listJoinedGroups"} {
 		x.Shows(call, op, "sales", false)
 	}

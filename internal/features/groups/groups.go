@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -57,8 +57,8 @@ var Feature = feature.Feature{
 			return fmt.Sprintf("delete the group %s, and end the memberships that only it grants", in["group"])
 		},
 	}},
-	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "A group of people was created, changed or deleted. Not sent for sign-ons, or for people beyond the first 100", records,
-		func(core.Record[group], bool) *GroupsChanged { return &GroupsChanged{noticeType} })},
+	Notices: []feature.Notice{feature.Notify(engine.Prompt, noticeType, "A group of people was created, changed or deleted. Not sent for sign-ons, or for people beyond the first 100", records,
+		func(engine.Record[group], bool) *GroupsChanged { return &GroupsChanged{noticeType} })},
 }
 
 const noticeType = "groups_changed"
@@ -69,10 +69,10 @@ type GroupsChanged struct {
 }
 
 // NameFree refuses a username that would receive the mentions of a group.
-func NameFree(from core.Reader, username string) error {
-	_, found, err := records.Get(from, core.OfServer, idOf(username).String())
+func NameFree(from engine.Reader, username string) error {
+	_, found, err := records.Get(from, engine.OfServer, idOf(username).String())
 	if found {
-		return &core.Error{Code: core.CodeConflict, Message: "a group has this name", Fields: []core.FieldError{{Field: "username", Code: "taken"}}}
+		return &engine.Error{Code: engine.CodeConflict, Message: "a group has this name", Fields: []engine.FieldError{{Field: "username", Code: "taken"}}}
 	}
 	return err
 }
@@ -80,8 +80,8 @@ func NameFree(from core.Reader, username string) error {
 // byName lets a command take a group's name for its ID.
 func byName(args map[string]any) error {
 	typed, _ := args["group"].(string)
-	if _, err := core.ParseID(typed); err != nil {
-		args["group"] = idOf(core.NormalName(strings.TrimPrefix(typed, "@"))).String()
+	if _, err := engine.ParseID(typed); err != nil {
+		args["group"] = idOf(engine.NormalName(strings.TrimPrefix(typed, "@"))).String()
 	}
 	return nil
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -12,7 +12,7 @@ import (
 func TestGroupMentions(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	x.Do(enginetest.As(x.Root), "adminSetGroup", `{"name":"design","add":["bob","cyd"]}`)
-	mentions := func(who *core.Identity, body string, want ...core.ID) {
+	mentions := func(who *engine.Identity, body string, want ...engine.ID) {
 		t.Helper()
 		if got := x.AddPost(who, x.Tea, body).Mentions; !slices.Equal(got, want) {
 			t.Errorf("%q mentions %v, want %v", body, got, want)
@@ -27,7 +27,7 @@ func TestGroupMentions(t *testing.T) {
 	x.Do(enginetest.As(x.Root), "adminSetGroup", `{"name":"design","remove":["bob"]}`)
 	mentions(x.Ann, "@design")
 	for _, name := range []string{"ann", "room", "channel"} {
-		x.Refused(enginetest.As(x.Root), "adminSetGroup", `{"name":"`+name+`"}`, core.CodeConflict)
+		x.Refused(enginetest.As(x.Root), "adminSetGroup", `{"name":"`+name+`"}`, engine.CodeConflict)
 	}
 	if _, _, _, err := accounts.Register(t.Context(), x.Engine, accounts.Registering{Username: "design", Password: "correct horse"}); err == nil {
 		t.Error("a user took the name of a group")

@@ -4,20 +4,19 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 const maxMentioned = 10 // groups in a message
 
-// Install lets an engine's messages mention groups. engine.Open calls it, because a program may post
-// without a node or a protocol.
-func Install(e *core.Engine) {
-	resolve := core.MentionResolver(mentioned)
-	core.Slot[core.MentionResolver](e).Store(&resolve)
+// Install lets an engine's messages mention groups.
+func Install(e *engine.Engine) {
+	resolve := engine.MentionResolver(mentioned)
+	engine.Slot[engine.MentionResolver](e).Store(&resolve)
 }
 
-func mentioned(e *core.Engine, author *core.Identity, room core.ID, names []string, users []core.ID) ([]core.ID, error) {
+func mentioned(e *engine.Engine, author *engine.Identity, room engine.ID, names []string, users []engine.ID) ([]engine.ID, error) {
 	if e.AppMode() {
 		return users, nil
 	}
@@ -31,7 +30,7 @@ func mentioned(e *core.Engine, author *core.Identity, room core.ID, names []stri
 	if len(found) > maxMentioned {
 		return nil, feature.Invalid("body", "too_long", fmt.Sprintf("a message may mention at most %d groups", maxMentioned))
 	}
-	var people []core.ID
+	var people []engine.ID
 	for _, id := range found {
 		roster, err := rosters.Get(e, id)
 		if err != nil {
@@ -44,24 +43,24 @@ func mentioned(e *core.Engine, author *core.Identity, room core.ID, names []stri
 
 // appendPresent appends those people who are in a room. It reads the shorter of the two lists, and stops when
 // there are more than a message may mention.
-func appendPresent(users []core.ID, store core.FullStore, room core.ID, people []core.ID) ([]core.ID, error) {
+func appendPresent(users []engine.ID, store engine.FullStore, room engine.ID, people []engine.ID) ([]engine.ID, error) {
 	named := sorted(slices.Clone(users))
 	r, err := store.Room(room)
-	for after := (core.ID{}); err == nil && r.Members < len(people); {
-		var page []core.Member
-		page, err = store.Members(room, after, core.MaxPage)
+	for after := (engine.ID{}); err == nil && r.Members < len(people); {
+		var page []engine.Member
+		page, err = store.Members(room, after, engine.MaxPage)
 		for _, m := range page {
-			if after = m.ID; core.HasID(people, m.ID) && !core.HasID(named, m.ID) {
+			if after = m.ID; engine.HasID(people, m.ID) && !engine.HasID(named, m.ID) {
 				users = append(users, m.ID)
 			}
 		}
-		if len(page) < core.MaxPage || len(users) > core.MaxCrowd {
+		if len(page) < engine.MaxPage || len(users) > engine.MaxCrowd {
 			return users, err
 		}
 	}
-	for i := 0; err == nil && i < len(people) && len(users) <= core.MaxCrowd; i++ {
-		var role core.Role
-		if role, err = store.Role(room, people[i]); role != core.RoleNone && !core.HasID(named, people[i]) {
+	for i := 0; err == nil && i < len(people) && len(users) <= engine.MaxCrowd; i++ {
+		var role engine.Role
+		if role, err = store.Role(room, people[i]); role != engine.RoleNone && !engine.HasID(named, people[i]) {
 			users = append(users, people[i])
 		}
 	}
@@ -69,10 +68,10 @@ func appendPresent(users []core.ID, store core.FullStore, room core.ID, people [
 }
 
 // idsByName spares each mention a read.
-var idsByName = core.Derived[map[string]core.ID]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (map[string]core.ID, error) {
+var idsByName = engine.Derived[map[string]engine.ID]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[string]engine.ID, error) {
 	marks.Add(e, records.Subject(e))
-	all, err := records.List(e.Store(), core.OfServer)
-	ids := map[string]core.ID{}
+	all, err := records.List(e.Store(), engine.OfServer)
+	ids := map[string]engine.ID{}
 	for _, r := range all {
 		ids[r.Value.Name] = r.Value.ID
 	}
@@ -80,8 +79,8 @@ var idsByName = core.Derived[map[string]core.ID]{Build: func(e *core.Engine, _ c
 }}
 
 // named returns the groups of some names.
-func named(e *core.Engine, names []string) (found []core.ID, err error) {
-	ids, err := idsByName.Get(e, core.ID{})
+func named(e *engine.Engine, names []string) (found []engine.ID, err error) {
+	ids, err := idsByName.Get(e, engine.ID{})
 	for _, name := range names {
 		if id, ok := ids[name]; ok {
 			found = append(found, id)

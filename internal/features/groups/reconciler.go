@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -18,7 +18,7 @@ const (
 	maxPause     = 10 * time.Minute // between passes: an account or a room may arrive after its records
 )
 
-func start(e *core.Engine, _ feature.Settings) (stop func() error, err error) {
+func start(e *engine.Engine, _ feature.Settings) (stop func() error, err error) {
 	if e.AppMode() {
 		return nil, nil
 	}
@@ -33,18 +33,18 @@ func start(e *core.Engine, _ feature.Settings) (stop func() error, err error) {
 }
 
 // run reconciles after a tick without changes, so that it rarely repeats the writes of a running request.
-func run(ctx context.Context, e *core.Engine) {
+func run(ctx context.Context, e *engine.Engine) {
 	var watches []<-chan struct{}
 	guests := seats
-	guests.Name = core.RecordGuest // the core exports only the name, which is all that Watch needs
-	for _, watch := range []func(*core.Engine) (<-chan struct{}, func()){
-		records.Watch, members.Watch, generations.Watch, attachments.Watch, seats.Watch, guests.Watch, core.RoomBans.Watch,
+	guests.Name = engine.RecordGuest // the core exports only the name, which is all that Watch needs
+	for _, watch := range []func(*engine.Engine) (<-chan struct{}, func()){
+		records.Watch, members.Watch, generations.Watch, attachments.Watch, seats.Watch, guests.Watch, engine.RoomBans.Watch,
 	} {
 		changed, stop := watch(e)
 		defer stop()
 		watches = append(watches, changed)
 	}
-	if elector, ok := e.Config().Peers.(core.Elector); ok {
+	if elector, ok := e.Config().Peers.(engine.Elector); ok {
 		defer elector.Offer(electionName, false)
 	}
 	dirty, due := true, time.Now()
@@ -78,8 +78,8 @@ func run(ctx context.Context, e *core.Engine) {
 }
 
 // elected reports whether this node reconciles. Several may, which only repeats writes.
-func elected(e *core.Engine) bool {
-	elector, ok := e.Config().Peers.(core.Elector)
+func elected(e *engine.Engine) bool {
+	elector, ok := e.Config().Peers.(engine.Elector)
 	if !ok {
 		return true
 	}
@@ -89,7 +89,7 @@ func elected(e *core.Engine) bool {
 }
 
 // Reconcile makes the memberships of all rooms agree with their groups, and removes unused records.
-func Reconcile(ctx context.Context, e *core.Engine) error {
+func Reconcile(ctx context.Context, e *engine.Engine) error {
 	attached, err1 := roomsWith(e.Store(), attachments.Name)
 	seated, err2 := roomsWith(e.Store(), seats.Name)
 	err := cmp.Or(err1, err2)
@@ -97,7 +97,7 @@ func Reconcile(ctx context.Context, e *core.Engine) error {
 		users, failed := outdated(e, room)
 		if failed == nil && len(users) > 0 {
 			e.CatchUp(ctx) // a seat may arrive before the record of a third node that justifies it
-			failed = applyInSteps(ctx, e, new(core.Receipt), room, users)
+			failed = applyInSteps(ctx, e, new(engine.Receipt), room, users)
 		}
 		if err = cmp.Or(err, failed); ctx.Err() != nil {
 			return ctx.Err()
@@ -107,9 +107,9 @@ func Reconcile(ctx context.Context, e *core.Engine) error {
 }
 
 // roomsWith returns the rooms with which the keys of a type begin.
-func roomsWith(store core.FullStore, typ string) (rooms []core.ID, err error) {
+func roomsWith(store engine.FullStore, typ string) (rooms []engine.ID, err error) {
 	for after := ""; ; {
-		next, err := store.RecordsAfter(core.ID{}, typ, after, 1)
+		next, err := store.RecordsAfter(engine.ID{}, typ, after, 1)
 		if err != nil || len(next) == 0 {
 			return rooms, err
 		}
@@ -119,14 +119,14 @@ func roomsWith(store core.FullStore, typ string) (rooms []core.ID, err error) {
 }
 
 // sweep removes the records of earlier generations, and the attachments of deleted rooms.
-func sweep(ctx context.Context, e *core.Engine) error {
-	var unused []core.RecordSet
-	store, present := e.Store(), map[core.ID]core.ID{}
-	all, err := generations.List(store, core.OfServer)
+func sweep(ctx context.Context, e *engine.Engine) error {
+	var unused []engine.RecordSet
+	store, present := e.Store(), map[engine.ID]engine.ID{}
+	all, err := generations.List(store, engine.OfServer)
 	for _, g := range all {
 		present[idAt(g.Key, 0)] = g.Value
 		for _, typ := range []string{members.Name, claims.Name} {
-			err = cmp.Or(err, scan(store, typ, g.Key+"/", func(r core.RecordSet) bool {
+			err = cmp.Or(err, scan(store, typ, g.Key+"/", func(r engine.RecordSet) bool {
 				earlier := idAt(r.Key, 1).Compare(g.Value) < 0
 				if earlier {
 					unused = append(unused, r)
@@ -135,17 +135,17 @@ func sweep(ctx context.Context, e *core.Engine) error {
 			}))
 		}
 	}
-	err = cmp.Or(err, scan(store, attachments.Name, "", func(r core.RecordSet) bool {
+	err = cmp.Or(err, scan(store, attachments.Name, "", func(r engine.RecordSet) bool {
 		created, _ := store.RoomExists(idAt(r.Key, 0))
 		_, err := store.Room(idAt(r.Key, 0))
-		if created && errors.Is(err, core.ErrNotFound) || idAt(r.Key, 2).Compare(present[idAt(r.Key, 1)]) < 0 {
+		if created && errors.Is(err, engine.ErrNotFound) || idAt(r.Key, 2).Compare(present[idAt(r.Key, 1)]) < 0 {
 			unused = append(unused, r)
 		}
 		return true
 	}))
-	return cmp.Or(err, commitEach(ctx, e, new(core.Receipt), unused, func(b *core.Batch, some []core.RecordSet) (err error) {
+	return cmp.Or(err, commitEach(ctx, e, new(engine.Receipt), unused, func(b *engine.Batch, some []engine.RecordSet) (err error) {
 		for i := 0; err == nil && i < len(some); i++ {
-			err = b.Append(&core.Event{Kind: core.KindRecordSet, Payload: &core.RecordSet{Type: some[i].Type, Key: some[i].Key}})
+			err = b.Append(&engine.Event{Kind: engine.KindRecordSet, Payload: &engine.RecordSet{Type: some[i].Type, Key: some[i].Key}})
 		}
 		return err
 	}))

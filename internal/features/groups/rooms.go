@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -19,19 +19,19 @@ const (
 // A restored room gets the server's records after its members, in order of type. So its attachments precede
 // its seats, and nobody loses a seat for lack of them.
 var (
-	attachments = core.RecordType[bool]{
+	attachments = engine.RecordType[bool]{
 		Name: "server.group-room", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room, lifecycle.Other, lifecycle.Other}, Limit: maxAttachments,
 	}
 	// seats mark the memberships that groups have created. A seat without a membership keeps its user out.
-	seats = core.RecordType[bool]{Name: "server.group-seat", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room, lifecycle.User}}
+	seats = engine.RecordType[bool]{Name: "server.group-seat", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room, lifecycle.User}}
 )
 
-func (g *group) attachmentKey(room core.ID) string { return room.String() + "/" + g.key }
+func (g *group) attachmentKey(room engine.ID) string { return room.String() + "/" + g.key }
 
 // attachedRooms returns the rooms of all groups, by group.key.
-func attachedRooms(store core.FullStore) (map[string][]core.ID, error) {
-	rooms := map[string][]core.ID{}
-	return rooms, scan(store, attachments.Name, "", func(r core.RecordSet) bool {
+func attachedRooms(store engine.FullStore) (map[string][]engine.ID, error) {
+	rooms := map[string][]engine.ID{}
+	return rooms, scan(store, attachments.Name, "", func(r engine.RecordSet) bool {
 		_, key, _ := strings.Cut(r.Key, "/")
 		rooms[key] = append(rooms[key], idAt(r.Key, 0))
 		return true
@@ -40,36 +40,36 @@ func attachedRooms(store core.FullStore) (map[string][]core.ID, error) {
 
 // grants says whom groups admit to one room.
 type grants struct {
-	from   core.State
-	room   core.ID
+	from   engine.State
+	room   engine.ID
 	groups []group
 }
 
 // grantsOf reads from a store or its batch. It misses attachments of that batch, whose request reconciles
 // the room afterwards.
-func grantsOf(store core.FullStore, from core.State, room core.ID) (grants, error) {
+func grantsOf(store engine.FullStore, from engine.State, room engine.ID) (grants, error) {
 	gr := grants{from: from, room: room}
 	var failed error
-	err := scan(store, attachments.Name, room.String()+"/", func(r core.RecordSet) bool {
+	err := scan(store, attachments.Name, room.String()+"/", func(r engine.RecordSet) bool {
 		g, err := load(from, idAt(r.Key, 1))
 		if err == nil && r.Key == g.attachmentKey(room) {
 			gr.groups = append(gr.groups, g)
 		}
-		failed = core.IgnoreNotFound(err)
+		failed = engine.IgnoreNotFound(err)
 		return failed == nil
 	})
 	return gr, cmp.Or(err, failed)
 }
 
 // eligible reports whether groups grant rooms to an account.
-func eligible(from core.State, user core.ID) (bool, error) {
+func eligible(from engine.State, user engine.ID) (bool, error) {
 	u, err1 := from.User(user)
 	standing, err2 := from.Standing(user)
 	err := cmp.Or(err1, err2)
-	return err == nil && u.Role != core.RoleGuest && !standing.Deleted, core.IgnoreNotFound(err)
+	return err == nil && u.Role != engine.RoleGuest && !standing.Deleted, engine.IgnoreNotFound(err)
 }
 
-func (gr grants) cover(user core.ID) (bool, error) {
+func (gr grants) cover(user engine.ID) (bool, error) {
 	for _, g := range gr.groups {
 		if in, err := g.has(gr.from, user); err != nil {
 			return false, err
@@ -81,12 +81,12 @@ func (gr grants) cover(user core.ID) (bool, error) {
 }
 
 // mayJoin reports whether a user is neither in the room nor banned from it.
-func (gr grants) mayJoin(user core.ID) (bool, error) {
-	if role, err := gr.from.Role(gr.room, user); err != nil || role != core.RoleNone {
+func (gr grants) mayJoin(user engine.ID) (bool, error) {
+	if role, err := gr.from.Role(gr.room, user); err != nil || role != engine.RoleNone {
 		return false, err
 	}
-	err := core.RefuseBanned(gr.from, gr.room, user, core.ErrRoomBan)
-	if errors.Is(err, core.ErrRoomBan) {
+	err := engine.RefuseBanned(gr.from, gr.room, user, engine.ErrRoomBan)
+	if errors.Is(err, engine.ErrRoomBan) {
 		return false, nil
 	}
 	return err == nil, err
@@ -94,34 +94,34 @@ func (gr grants) mayJoin(user core.ID) (bool, error) {
 
 // seat gives a user a seat, and another role or none. The two are a pair: if only one of them won over
 // another node's writes, a group's join or leave would look as if it was made by hand.
-func seat(b *core.Batch, room, user core.ID, role core.Role, by core.ID) error {
+func seat(b *engine.Batch, room, user engine.ID, role engine.Role, by engine.ID) error {
 	return b.Pair(func() error {
-		return cmp.Or(seats.SetIn(b, core.OfServer, keyOf(room, user), true), b.SetRole(room, user, role, by))
+		return cmp.Or(seats.SetIn(b, engine.OfServer, keyOf(room, user), true), b.SetRole(room, user, role, by))
 	})
 }
 
 // unseat ends a seat and its membership. It writes the whole pair also for a user who has already left.
-func unseat(b *core.Batch, room, user core.ID) error {
+func unseat(b *engine.Batch, room, user engine.ID) error {
 	return b.Pair(func() error {
-		return cmp.Or(seats.RemoveIn(b, core.OfServer, keyOf(room, user)), b.Append(&core.Event{Kind: core.KindMemberSet, Room: room, User: user, Payload: &core.MemberSet{}}))
+		return cmp.Or(seats.RemoveIn(b, engine.OfServer, keyOf(room, user)), b.Append(&engine.Event{Kind: engine.KindMemberSet, Room: room, User: user, Payload: &engine.MemberSet{}}))
 	})
 }
 
 // apply adds or removes some people, as the room's groups say.
-func apply(b *core.Batch, room core.ID, users ...core.ID) error {
+func apply(b *engine.Batch, room engine.ID, users ...engine.ID) error {
 	if _, err := b.Tx.Room(room); err != nil {
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
 	gr, err := grantsOf(b.Store(), b.Tx, room)
 	for i := 0; err == nil && i < len(users); i++ {
 		user, key := users[i], keyOf(room, users[i])
 		covered, err1 := gr.cover(user)
 		joins, err2 := gr.mayJoin(user)
-		_, seated, err3 := seats.Get(b.Tx, core.OfServer, key)
+		_, seated, err3 := seats.Get(b.Tx, engine.OfServer, key)
 		switch err = cmp.Or(err1, err2, err3); {
 		case err != nil:
 		case covered && !seated && joins:
-			err = seat(b, room, user, core.RoleMember, core.ID{})
+			err = seat(b, room, user, engine.RoleMember, engine.ID{})
 		case !covered && seated:
 			err = unseat(b, room, user)
 		}
@@ -130,25 +130,25 @@ func apply(b *core.Batch, room core.ID, users ...core.ID) error {
 }
 
 // outdated returns the people whose membership apply would change, first those who must leave.
-func outdated(e *core.Engine, room core.ID) (users []core.ID, err error) {
+func outdated(e *engine.Engine, room engine.ID) (users []engine.ID, err error) {
 	store := e.Store()
 	if _, err := store.Room(room); err != nil {
-		return nil, core.IgnoreNotFound(err)
+		return nil, engine.IgnoreNotFound(err)
 	}
-	var covered, seated []core.ID
+	var covered, seated []engine.ID
 	gr, err := grantsOf(store, store, room)
 	for _, g := range gr.groups {
 		people, failed := rosters.Get(e, g.ID)
 		covered, err = append(covered, people...), cmp.Or(err, failed)
 	}
-	covered = slices.DeleteFunc(sorted(covered), func(user core.ID) bool {
+	covered = slices.DeleteFunc(sorted(covered), func(user engine.ID) bool {
 		ok, failed := eligible(store, user)
 		err = cmp.Or(err, failed)
 		return !ok
 	})
-	err = cmp.Or(err, scan(store, seats.Name, room.String()+"/", func(r core.RecordSet) bool {
+	err = cmp.Or(err, scan(store, seats.Name, room.String()+"/", func(r engine.RecordSet) bool {
 		user := idAt(r.Key, 1)
-		if seated = append(seated, user); !core.HasID(covered, user) {
+		if seated = append(seated, user); !engine.HasID(covered, user) {
 			users = append(users, user)
 		}
 		return true
@@ -156,7 +156,7 @@ func outdated(e *core.Engine, room core.ID) (users []core.ID, err error) {
 	seated = sorted(seated)
 	for _, user := range covered {
 		var joins bool
-		if err == nil && !core.HasID(seated, user) {
+		if err == nil && !engine.HasID(seated, user) {
 			joins, err = gr.mayJoin(user)
 		}
 		if joins {
@@ -167,29 +167,29 @@ func outdated(e *core.Engine, room core.ID) (users []core.ID, err error) {
 }
 
 // commitEach writes items in small commits, and stores the last one's receipt.
-func commitEach[T any](ctx context.Context, e *core.Engine, last *core.Receipt, items []T, write func(*core.Batch, []T) error) (err error) {
+func commitEach[T any](ctx context.Context, e *engine.Engine, last *engine.Receipt, items []T, write func(*engine.Batch, []T) error) (err error) {
 	for some := range slices.Chunk(items, commitSize) {
-		if *last, err = e.WriteSized(ctx, len(some)*core.WriteOverhead, func(b *core.Batch) error { return write(b, some) }); err != nil {
+		if *last, err = e.WriteSized(ctx, len(some)*engine.WriteOverhead, func(b *engine.Batch) error { return write(b, some) }); err != nil {
 			break
 		}
 	}
 	return err
 }
 
-func applyInSteps(ctx context.Context, e *core.Engine, last *core.Receipt, room core.ID, users []core.ID) error {
-	return commitEach(ctx, e, last, users, func(b *core.Batch, some []core.ID) error { return apply(b, room, some...) })
+func applyInSteps(ctx context.Context, e *engine.Engine, last *engine.Receipt, room engine.ID, users []engine.ID) error {
+	return commitEach(ctx, e, last, users, func(b *engine.Batch, some []engine.ID) error { return apply(b, room, some...) })
 }
 
 // SetRole is Batch.SetRole for a change by hand. Groups undo neither a join nor a leave. A granted
 // membership stays granted.
-func SetRole(b *core.Batch, room, user core.ID, role core.Role, by core.ID) error {
+func SetRole(b *engine.Batch, room, user engine.ID, role engine.Role, by engine.ID) error {
 	had, err := b.Tx.Role(room, user)
 	switch {
 	case err != nil || had == role:
 		return err
-	case had == core.RoleNone:
-		err = seats.RemoveIn(b, core.OfServer, keyOf(room, user))
-	case role == core.RoleNone:
+	case had == engine.RoleNone:
+		err = seats.RemoveIn(b, engine.OfServer, keyOf(room, user))
+	case role == engine.RoleNone:
 		gr, err1 := grantsOf(b.Store(), b.Tx, room)
 		covered, err2 := gr.cover(user)
 		if err = cmp.Or(err1, err2); err == nil && covered {
@@ -197,7 +197,7 @@ func SetRole(b *core.Batch, room, user core.ID, role core.Role, by core.ID) erro
 		}
 	default: // the new role may win over another node's leave, and then its seat must win too
 		var seated bool
-		if _, seated, err = seats.Get(b.Tx, core.OfServer, keyOf(room, user)); seated {
+		if _, seated, err = seats.Get(b.Tx, engine.OfServer, keyOf(room, user)); seated {
 			return seat(b, room, user, role, by)
 		}
 	}
@@ -208,15 +208,15 @@ func SetRole(b *core.Batch, room, user core.ID, role core.Role, by core.ID) erro
 }
 
 // Join is SetRole for a user who keeps their role if they have one.
-func Join(b *core.Batch, room, user, by core.ID) error {
-	if had, err := b.Tx.Role(room, user); err != nil || had != core.RoleNone {
+func Join(b *engine.Batch, room, user, by engine.ID) error {
+	if had, err := b.Tx.Role(room, user); err != nil || had != engine.RoleNone {
 		return err
 	}
-	return SetRole(b, room, user, core.RoleMember, by)
+	return SetRole(b, room, user, engine.RoleMember, by)
 }
 
 // GuestChanged updates the granted rooms of a user who has become a guest or a member.
-func GuestChanged(b *core.Batch, user core.ID) error {
+func GuestChanged(b *engine.Batch, user engine.ID) error {
 	theirs, err := groupsOf(b.Tx, user)
 	if err != nil {
 		return err
@@ -224,7 +224,7 @@ func GuestChanged(b *core.Batch, user core.ID) error {
 	return applyToUser(b, user, theirs)
 }
 
-func applyToUser(b *core.Batch, user core.ID, changed []group) error {
+func applyToUser(b *engine.Batch, user engine.ID, changed []group) error {
 	if len(changed) == 0 {
 		return nil
 	}
@@ -239,7 +239,7 @@ func applyToUser(b *core.Batch, user core.ID, changed []group) error {
 	return err
 }
 
-func groupsOf(from core.Reader, user core.ID) ([]group, error) {
+func groupsOf(from engine.Reader, user engine.ID) ([]group, error) {
 	all, err := loadAll(from)
 	all = slices.DeleteFunc(all, func(g group) bool {
 		in, failed := g.has(from, user)
@@ -250,7 +250,7 @@ func groupsOf(from core.Reader, user core.ID) ([]group, error) {
 }
 
 // Attached reports whether a group adds its members to a room.
-func Attached(store core.FullStore, room core.ID) (bool, error) {
+func Attached(store engine.FullStore, room engine.ID) (bool, error) {
 	gr, err := grantsOf(store, store, room)
 	return len(gr.groups) > 0, err
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
@@ -26,7 +26,7 @@ type team struct{ *enginetest.Team }
 func newTeam(t *testing.T) team { return team{enginetest.NewTeam(t, moderation.Feature)} }
 
 func (x team) about(group string) feature.Call {
-	return feature.Call{Who: x.Root, Admin: true, Object: core.DerivedID("group", group)}
+	return feature.Call{Who: x.Root, Admin: true, Object: engine.DerivedID("group", group)}
 }
 
 func (x team) set(group, fields string) {
@@ -46,7 +46,7 @@ func (x team) reconcile() { x.Must(groups.Reconcile(x.T.Context(), x.Engine)) }
 func (x team) has(want string) {
 	x.T.Helper()
 	for _, when := range []string{"at once", "after reconciling"} {
-		members, err := x.Store().Members(x.Tea, core.ID{}, core.MaxPage)
+		members, err := x.Store().Members(x.Tea, engine.ID{}, engine.MaxPage)
 		var names []string
 		for _, m := range members {
 			names = append(names, m.Username)
@@ -63,7 +63,7 @@ func TestGroupsGrantRooms(t *testing.T) {
 	x.grant("design", `"add":["bob","cyd"]`)
 	x.has("ann bob cyd")
 	x.grant("sales", `"add":["cyd"]`)
-	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, core.RoleModerator))
+	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, engine.RoleModerator))
 	x.set("design", `"remove":["bob","cyd"],"add":["root"]`)
 	x.has("ann bob cyd root") // bob by hand, cyd by sales
 	x.Do(x.about("sales"), "adminDetachGroup", "")
@@ -80,7 +80,7 @@ func TestChangesByHand(t *testing.T) {
 	x.Succeeds(rooms.Leave(t.Context(), x.Engine, x.Bob, x.Tea))
 	x.Succeeds(rooms.RemoveMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User))
 	x.has("ann")
-	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, core.RoleMember))
+	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, engine.RoleMember))
 	x.set("design", `"remove":["bob","cyd"]`)
 	x.has("ann cyd")
 	x.set("design", `"add":["bob"]`)
@@ -89,8 +89,8 @@ func TestChangesByHand(t *testing.T) {
 
 func TestMistakesAreRefused(t *testing.T) {
 	x := newTeam(t)
-	x.Refused(x.about(""), "adminSetGroup", `{"name":"desing","remove":["bob"]}`, core.CodeInvalidField)
-	x.Refused(x.about("design"), "adminSetGroup", `{"name":"design","claim":"groups=a,groups=b"}`, core.CodeInvalidField)
+	x.Refused(x.about(""), "adminSetGroup", `{"name":"desing","remove":["bob"]}`, engine.CodeInvalidField)
+	x.Refused(x.about("design"), "adminSetGroup", `{"name":"design","claim":"groups=a,groups=b"}`, engine.CodeInvalidField)
 	x.set("design", `"claim":"groups=cn=design,ou=teams"`)
 }
 
@@ -103,11 +103,11 @@ func TestBansAndGuests(t *testing.T) {
 	x.has("ann cyd")
 	x.Do(x.Managing(x.Cyd.User), "adminChangeUser", `{"role":"guest"}`)
 	x.has("ann")
-	for _, room := range []core.ID{lobby, closed} {
+	for _, room := range []engine.ID{lobby, closed} {
 		x.Succeeds(roomadmin.SetDefaultRoom(t.Context(), x.Engine, x.Root, room, true))
 	}
 	x.Do(x.Managing(x.Cyd.User), "adminChangeUser", `{"role":"user"}`)
-	for room, want := range map[core.ID]string{x.Tea: "ann cyd", lobby: "ann cyd", closed: "ann"} {
+	for room, want := range map[engine.ID]string{x.Tea: "ann cyd", lobby: "ann cyd", closed: "ann"} {
 		x.Tea = room
 		x.has(want)
 	}
@@ -140,7 +140,7 @@ func TestSizeLeavesOutDisabledAndSuspended(t *testing.T) {
 
 func TestGroupsFollowClaims(t *testing.T) {
 	x := newTeam(t)
-	x.Refused(x.about(""), "adminSetGroup", `{"name":"eng","claim":"eng"}`, core.CodeInvalidField)
+	x.Refused(x.about(""), "adminSetGroup", `{"name":"eng","claim":"eng"}`, engine.CodeInvalidField)
 	x.grant("eng", `"claim":"groups = eng"`)
 	for _, step := range []struct {
 		result        claimcheck.Result
@@ -161,10 +161,10 @@ func TestGroupsFollowClaims(t *testing.T) {
 // An older release writes only the group's own record.
 func TestGroupOfOlderRelease(t *testing.T) {
 	x := newTeam(t)
-	write := func(members ...core.ID) {
-		x.Succeeds(x.Update(t.Context(), func(u *core.Update) error {
+	write := func(members ...engine.ID) {
+		x.Succeeds(x.Update(t.Context(), func(u *engine.Update) error {
 			id := x.about("design").Object
-			return core.RecordType[any]{Name: "server.group"}.Set(u, core.OfServer, id.String(), map[string]any{"id": id, "name": "design", "members": members})
+			return engine.RecordType[any]{Name: "server.group"}.Set(u, engine.OfServer, id.String(), map[string]any{"id": id, "name": "design", "members": members})
 		}))
 		x.reconcile()
 	}
@@ -181,10 +181,10 @@ func TestGroupOfOlderRelease(t *testing.T) {
 func TestRestoredRoom(t *testing.T) {
 	x := newTeam(t)
 	x.grant("design", `"add":["bob","cyd","root"]`)
-	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Root.User, core.RoleOwner))
-	var events []*core.Event
+	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Root.User, engine.RoleOwner))
+	var events []*engine.Event
 	backup := roomcopy.Copy{Room: x.Tea, Name: "copy", Origin: 7, Now: time.Now}
-	x.Must(backup.Events(t.Context(), x.Storage, slices.Concat(core.OwnRecords, groups.Feature.Records), func(e *core.Event) error {
+	x.Must(backup.Events(t.Context(), x.Storage, slices.Concat(engine.OwnRecords, groups.Feature.Records), func(e *engine.Event) error {
 		events = append(events, e)
 		return nil
 	}))
@@ -196,7 +196,7 @@ func TestRestoredRoom(t *testing.T) {
 	}
 	x.Tea = events[0].Room
 	x.has("ann bob root")
-	if role, _ := x.Store().Role(x.Tea, x.Root.User); role != core.RoleOwner {
+	if role, _ := x.Store().Role(x.Tea, x.Root.User); role != engine.RoleOwner {
 		t.Errorf("the owner has become a %s", role)
 	}
 }
@@ -206,7 +206,7 @@ func TestStaleNodes(t *testing.T) {
 	x := newTeam(t)
 	x.grant("design", `"add":["cyd"]`)
 	now := time.Now()
-	frozen := core.Config{Now: func() time.Time { return now }} // so the nodes' stamps interleave
+	frozen := engine.Config{Now: func() time.Time { return now }} // so the nodes' stamps interleave
 	nodes, rng := []*enginetest.Node{enginetest.Open(t, frozen), enginetest.Open(t, frozen)}, rand.New(rand.NewPCG(1, 2))
 	nodes[0].Learn(x.Node)
 	nodes[1].Learn(x.Node)
@@ -220,11 +220,11 @@ func TestStaleNodes(t *testing.T) {
 			case n < 9:
 				_, err = x.Try(x.about("design"), []string{"adminAttachGroup", "adminDetachGroup", "adminDeleteGroup"}[(n-5)%3], "")
 			default:
-				if role, _ := x.Store().Role(x.Tea, x.Cyd.User); role == core.RoleMember {
-					_, err = rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, core.RoleModerator)
+				if role, _ := x.Store().Role(x.Tea, x.Cyd.User); role == engine.RoleMember {
+					_, err = rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, engine.RoleModerator)
 				}
 			}
-			x.Must(core.IgnoreNotFound(err))
+			x.Must(engine.IgnoreNotFound(err))
 		}
 		for range 2 {
 			nodes[0].Learn(nodes[1])
@@ -244,12 +244,12 @@ func TestStaleNodes(t *testing.T) {
 }
 
 // fill adds new accounts to a group.
-func (x team) fill(group string, n int) (ids []core.ID) {
+func (x team) fill(group string, n int) (ids []engine.ID) {
 	names := make([]string, n)
-	x.Succeeds(x.Write(x.T.Context(), func(b *core.Batch) (err error) {
+	x.Succeeds(x.Write(x.T.Context(), func(b *engine.Batch) (err error) {
 		for i := 0; err == nil && i < n; i++ {
 			names[i] = fmt.Sprint("person", i)
-			ids = append(ids, core.DerivedID("test", names[i]))
+			ids = append(ids, engine.DerivedID("test", names[i]))
 			err = b.CreateExternal(ids[i], names[i], "")
 		}
 		return err
@@ -276,14 +276,14 @@ func TestLargeGroup(t *testing.T) {
 		c.After = *page.Next
 		x.Must(json.Unmarshal([]byte(x.Do(c, "adminListGroupMembers", "")), &page))
 	}
-	if got := x.AddPost(x.Ann, x.Tea, "@staff").Mentions; paged != 601 || !slices.Equal(got, []core.ID{x.Bob.User}) {
+	if got := x.AddPost(x.Ann, x.Tea, "@staff").Mentions; paged != 601 || !slices.Equal(got, []engine.ID{x.Bob.User}) {
 		t.Errorf("the pages have %d people, and a post mentions %v", paged, got)
 	}
 
 	ann := x.AddClient(x.Ann)
 	x.Do(x.about("staff"), "adminAttachGroup", "")
 	joins := slices.DeleteFunc(ann.Frames(), func(f enginetest.Frame) bool { return f.Type != "member_joined" })
-	if r, _ := x.Store().Room(x.Tea); r.Members != 602 || len(joins) > core.PresenceLimit {
+	if r, _ := x.Store().Room(x.Tea); r.Members != 602 || len(joins) > engine.PresenceLimit {
 		t.Errorf("the room has %d members, and one received %d joins", r.Members, len(joins))
 	}
 
@@ -291,7 +291,7 @@ func TestLargeGroup(t *testing.T) {
 	x.grant("staff", `"add":[]`)
 	x.has("ann bob")
 	for typ, want := range map[string]int{"server.group-member": 0, "server.group-seat": 0, "server.group-room": 1} {
-		if left, err := x.Store().Records(core.ID{}, typ); err != nil || len(left) != want {
+		if left, err := x.Store().Records(engine.ID{}, typ); err != nil || len(left) != want {
 			t.Errorf("%d records of %s remain: %v", len(left), typ, err)
 		}
 	}

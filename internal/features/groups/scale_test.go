@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -21,8 +21,8 @@ type socket struct {
 	frames [][]byte
 }
 
-func (*socket) Drained(context.Context) error { return nil }
-func (*socket) Close(core.CloseCode, string)  {}
+func (*socket) Drained(context.Context) error  { return nil }
+func (*socket) Close(engine.CloseCode, string) {}
 
 func (s *socket) Send(frame []byte) {
 	s.mu.Lock()
@@ -48,9 +48,9 @@ func (wire) Encode(notice any) []byte {
 	return text
 }
 
-func (x team) connect(user core.ID, cursor string) *socket {
+func (x team) connect(user engine.ID, cursor string) *socket {
 	s := &socket{}
-	session, err := x.Connect(x.T.Context(), &core.Identity{User: user}, s, wire{}, cursor)
+	session, err := x.Connect(x.T.Context(), &engine.Identity{User: user}, s, wire{}, cursor)
 	x.Must(err)
 	x.T.Cleanup(session.Close)
 	return s
@@ -65,18 +65,18 @@ func TestMentionOfCrowd(t *testing.T) {
 func mentionCrowd(t *testing.T, size int) {
 	x := newTeam(t)
 	staff := x.fill("staff", size)
-	slices.SortFunc(staff, core.ID.Compare)
+	slices.SortFunc(staff, engine.ID.Compare)
 	x.grant("staff", `"add":[]`)
 	x.grant("others", `"add":["cyd"]`)
-	last, sockets := staff[size-1], map[core.ID]*socket{}
-	for _, user := range slices.Concat(staff[size-64:], []core.ID{x.Bob.User, x.Cyd.User}) {
+	last, sockets := staff[size-1], map[engine.ID]*socket{}
+	for _, user := range slices.Concat(staff[size-64:], []engine.ID{x.Bob.User, x.Cyd.User}) {
 		sockets[user] = x.connect(user, "")
 	}
 	var ready struct{ Cursor string }
 	x.Must(json.Unmarshal(sockets[last].first("ready"), &ready))
-	receives := func(s *socket, user core.ID, typ string) *byte {
+	receives := func(s *socket, user engine.ID, typ string) *byte {
 		t.Helper()
-		var got core.Message
+		var got engine.Message
 		frame := s.first(typ)
 		x.Must(json.Unmarshal(frame, &got))
 		if slices.Contains(got.Mentions, user) == (user == x.Cyd.User) || got.Mentions[0] != x.Bob.User || got.MentionCount != size+1 || len(frame) > 2500 {
@@ -111,7 +111,7 @@ func mentionCrowd(t *testing.T, size int) {
 	rule := notify.NewRule(x.Engine, 0)
 	posted, err := x.Storage.Posted(x.Tea, m.ID)
 	x.Must(err)
-	news, audience, err := rule.Candidates(&core.Event{Origin: m.ID.Origin(), Stamp: m.ID.Stamp(), Room: x.Tea, User: m.User, Payload: posted})
+	news, audience, err := rule.Candidates(&engine.Event{Origin: m.ID.Origin(), Stamp: m.ID.Stamp(), Room: x.Tea, User: m.User, Payload: posted})
 	x.Must(err)
 	subject, err := rule.Load(news)
 	x.Must(err)
@@ -119,14 +119,14 @@ func mentionCrowd(t *testing.T, size int) {
 		t.Errorf("%d are notified, the last for %q with rank %d: %v", len(audience.Users), why, audience.Rank(last), err)
 	}
 
-	edit := func(who *core.Identity, id core.ID, body string) {
+	edit := func(who *engine.Identity, id engine.ID, body string) {
 		_, _, err := x.Edit(t.Context(), who, x.Tea, id, body)
 		x.Must(err)
 	}
 	edit(x.Ann, m.ID, "@bob and @staff")
 	allReceive("message_edited")
 	other := x
-	other.Team = &enginetest.Team{T: t, Node: enginetest.Open(t, core.Config{})}
+	other.Team = &enginetest.Team{T: t, Node: enginetest.Open(t, engine.Config{})}
 	other.Learn(x.Node)
 	receives(other.connect(last, ready.Cursor), last, "message") // from the log
 
@@ -139,7 +139,7 @@ func mentionCrowd(t *testing.T, size int) {
 	for range 4 {
 		x.AddPost(x.Ann, x.Tea, "@staff")
 	}
-	page, err := x.History(x.Ann, x.Tea, core.Range{Limit: 50})
+	page, err := x.History(x.Ann, x.Tea, engine.Range{Limit: 50})
 	if text := (wire{}).Encode(page); err != nil || len(page.Items) != 6 || len(text) > 6000 {
 		t.Errorf("the history has %d messages in %d bytes: %v", len(page.Items), len(text), err)
 	}
@@ -151,12 +151,12 @@ func TestMentionOfCrowdInThread(t *testing.T) {
 	x.grant("staff", `"add":[]`)
 	root := x.AddPost(x.Bob, x.Tea, "a question").ID
 	for _, body := range []string{"@staff", "@staff and @room"} {
-		_, _, err := x.Post(t.Context(), x.Ann, core.NewMessage{Room: x.Tea, Body: body, ReplyTo: root, ThreadOnly: true})
+		_, _, err := x.Post(t.Context(), x.Ann, engine.NewMessage{Room: x.Tea, Body: body, ReplyTo: root, ThreadOnly: true})
 		x.Must(err)
 	}
-	counts := func(user core.ID, want int) {
+	counts := func(user engine.ID, want int) {
 		t.Helper()
-		if s, err := x.ThreadState(&core.Identity{User: user}, x.Tea, root); err != nil || s.Unread != 2 || s.Mentions != want {
+		if s, err := x.ThreadState(&engine.Identity{User: user}, x.Tea, root); err != nil || s.Unread != 2 || s.Mentions != want {
 			t.Fatalf("%s has %+v, want %d mentions: %v", user, s, want, err)
 		}
 	}
@@ -164,7 +164,7 @@ func TestMentionOfCrowdInThread(t *testing.T) {
 		counts(user, 2)
 	}
 	counts(x.Bob.User, 1)
-	x.Must(x.Storage.LiveRepliesFor(staff[:1], x.Tea, root, func(r core.Reply) bool {
+	x.Must(x.Storage.LiveRepliesFor(staff[:1], x.Tea, root, func(r engine.Reply) bool {
 		if len(r.Mentions) > 2 {
 			t.Errorf("one reader gets %d mentions", len(r.Mentions))
 		}
@@ -175,17 +175,17 @@ func TestMentionOfCrowdInThread(t *testing.T) {
 func TestManyGroups(t *testing.T) {
 	x := newTeam(t)
 	people := x.fill("staff", 30)
-	x.Succeeds(x.Write(t.Context(), func(b *core.Batch) (err error) {
+	x.Succeeds(x.Write(t.Context(), func(b *engine.Batch) (err error) {
 		for i := 0; err == nil && i < 1998; i++ {
 			name := fmt.Sprint("team", i)
 			id := x.about(name).Object
-			err = core.RecordType[any]{Name: "server.group"}.SetIn(b, core.OfServer, id.String(), map[string]any{"id": id, "name": name, "members": people})
+			err = engine.RecordType[any]{Name: "server.group"}.SetIn(b, engine.OfServer, id.String(), map[string]any{"id": id, "name": name, "members": people})
 		}
 		return err
 	}))
 	x.set("last", `"add":["bob"]`)
-	x.Refused(x.about(""), "adminSetGroup", `{"name":"beyond"}`, core.CodeConflict)
-	if got := x.AddPost(x.Ann, x.Tea, "@last").Mentions; !slices.Equal(got, []core.ID{x.Bob.User}) {
+	x.Refused(x.about(""), "adminSetGroup", `{"name":"beyond"}`, engine.CodeConflict)
+	if got := x.AddPost(x.Ann, x.Tea, "@last").Mentions; !slices.Equal(got, []engine.ID{x.Bob.User}) {
 		t.Errorf("a post mentions %v", got)
 	}
 	for op, limit := range map[string]int{"listGroupNames": 130_000, "listGroups": 460_000} {

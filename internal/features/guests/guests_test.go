@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/invites"
@@ -15,11 +15,12 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/references"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-func changeAccount(x *enginetest.Team, who *core.Identity, change string) {
+func changeAccount(x *enginetest.Team, who *engine.Identity, change string) {
 	x.T.Helper()
 	x.Do(feature.Call{Who: x.Root, User: who.User}, "adminChangeUser", change)
 }
@@ -32,10 +33,10 @@ func invitation(x *enginetest.Team, input string) (made struct{ Invite, Code str
 	return made
 }
 
-func wantGuest(x *enginetest.Team, user core.ID, rooms int) {
+func wantGuest(x *enginetest.Team, user engine.ID, count int) {
 	x.T.Helper()
-	joined, _, err := x.Facade().JoinedRooms(user, core.ID{}, 10)
-	if err = errors.Join(err, x.CheckAccount(user)); err != nil || !x.IsGuest(user) || len(joined) != rooms || rooms > 0 && joined[0].ID != x.Tea {
+	joined, _, err := rooms.JoinedRooms(x.Engine, user, engine.ID{}, 10)
+	if err = errors.Join(err, x.CheckAccount(user)); err != nil || !x.IsGuest(user) || len(joined) != count || count > 0 && joined[0].ID != x.Tea {
 		x.T.Errorf("guest: %v, in %+v, %v", x.IsGuest(user), joined, err)
 	}
 }
@@ -57,7 +58,7 @@ func TestGuestRoleAndDisablingAreIndependent(t *testing.T) {
 			x.Shows(feature.Call{Who: x.Root, Query: url.Values{"kind": {kind}}}, "adminListUsers", "bob", listed)
 		}
 	}
-	x.Refused(feature.Call{Who: x.Root, User: x.Root.User}, "adminChangeUser", `{"role":"guest"}`, core.CodeConflict)
+	x.Refused(feature.Call{Who: x.Root, User: x.Root.User}, "adminChangeUser", `{"role":"guest"}`, engine.CodeConflict)
 }
 
 func TestGuestsJoinOnlyTheirRooms(t *testing.T) {
@@ -65,7 +66,7 @@ func TestGuestsJoinOnlyTheirRooms(t *testing.T) {
 	root := feature.Call{Who: x.Root}
 	made := invitation(x, `{"guest_rooms":["tea"],"uses":2}`)
 	x.Shows(root, "adminListInvites", `"guest":true`, true)
-	rooms := map[core.ID]int{}
+	rooms := map[engine.ID]int{}
 	for name, invite := range map[string]string{"gil": made.Invite, "gus": made.Code} {
 		u, _, _ := x.SignUp(accounts.Registering{Username: name, Password: "long enough", Invite: invite})
 		rooms[u.ID] = 1
@@ -78,7 +79,7 @@ func TestGuestsJoinOnlyTheirRooms(t *testing.T) {
 		wantGuest(x, user, n)
 	}
 	for _, input := range []string{`{"guest_rooms":[]}`, `{"guest_rooms":["nowhere"]}`, `{"guest_rooms":["tea"],"admin":true}`} {
-		x.Refused(root, "adminAddInvite", input, core.CodeInvalidField)
+		x.Refused(root, "adminAddInvite", input, engine.CodeInvalidField)
 	}
 }
 
@@ -102,29 +103,29 @@ func TestGuestRights(t *testing.T) {
 	x.Do(feature.Call{Who: x.Root}, "adminSetGroup", `{"name":"design","add":["bob"]}`)
 	changeAccount(x, x.Ann, `{"role":"guest"}`) // the owner
 	x.Shows(ann, "getRoomRights", `["read","leave","post","react","edit_own","delete_own","mention_everyone","skip_slow_mode","report"]`, true)
-	x.Refused(ann, "createRoom", `{"name":"mine"}`, core.CodeForbidden)
-	x.Refused(ann, "openDirectRoom", `{"users":["bob","cyd"]}`, core.CodeForbidden)
+	x.Refused(ann, "createRoom", `{"name":"mine"}`, engine.CodeForbidden)
+	x.Refused(ann, "openDirectRoom", `{"users":["bob","cyd"]}`, engine.CodeForbidden)
 	x.Do(ann, "openNotes", "")
 	x.Shows(ann, "listGroups", "design", false)
 	if m := x.AddPost(x.Ann, x.Tea, "@design"); len(m.Mentions) > 0 {
 		t.Errorf("the guest learns the group's members: %v", m.Mentions)
 	}
 
-	x.Do(feature.Call{Who: x.Ann, Room: core.DerivedID("room", "general")}, "leaveRoom", "")
+	x.Do(feature.Call{Who: x.Ann, Room: engine.DerivedID("room", "general")}, "leaveRoom", "")
 	x.Do(ann, "openDirectRoom", `{"users":["bob"]}`)
-	x.Refused(ann, "openDirectRoom", `{"users":["cyd"]}`, core.CodeInvalidField)
+	x.Refused(ann, "openDirectRoom", `{"users":["cyd"]}`, engine.CodeInvalidField)
 	x.AddPost(x.Ann, x.IDIn(x.Do(feature.Call{Who: x.Cyd}, "openDirectRoom", `{"users":["ann"]}`)), "an answer")
 	x.Do(ann, "leaveRoom", "")
-	x.Refused(ann, "joinRoom", "", core.CodeNotFound)
+	x.Refused(ann, "joinRoom", "", engine.CodeNotFound)
 }
 
 func TestSingleSignOnPromotesNoGuest(t *testing.T) {
 	x := enginetest.NewTeam(t)
-	signIn := func(p providers.ProvidedUser) (core.ID, error) {
+	signIn := func(p providers.ProvidedUser) (engine.ID, error) {
 		p.Issuer, p.Username = "https://id.example", p.Subject
 		token, _, err := providers.SignInProvided(t.Context(), x.Engine, p, "")
 		if err != nil {
-			return core.ID{}, err
+			return engine.ID{}, err
 		}
 		return x.Identify(token).User, nil
 	}
@@ -142,7 +143,7 @@ func TestSingleSignOnPromotesNoGuest(t *testing.T) {
 	}
 	_, err1 := signIn(providers.ProvidedUser{Subject: "eve"})
 	_, err2 := signIn(providers.ProvidedUser{Subject: "eve", Refusal: "has left the company", Invite: forGuests})
-	if err1 != nil || !errors.Is(err2, core.ErrForbidden) {
+	if err1 != nil || !errors.Is(err2, engine.ErrForbidden) {
 		t.Errorf("a former member with an invitation for guests: %v, %v", err1, err2)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
@@ -81,7 +81,7 @@ func (m *move) round() {
 // withCrash lets the node die at a random commit, and then repeats the command.
 func (m *move) withCrash(command func() error) {
 	apply, commits := m.Apply, m.from.IntN(12)
-	m.Apply = func(ctx context.Context, events []*core.Event) error {
+	m.Apply = func(ctx context.Context, events []*engine.Event) error {
 		if commits--; commits < 0 {
 			return errCut
 		}
@@ -134,34 +134,34 @@ func (m *move) importWrongly(s snapshot) {
 
 // meddle joins, writes in and deletes rooms.
 func (m *move) meddle() {
-	all := must(core.Each(must(m.store.Rooms(core.ID{}, core.MaxPage)), m.store.Room))
-	slices.SortStableFunc(all, func(a, b core.Room) int { return strings.Compare(a.Name, b.Name) }) // the ID of general has no seed
+	all := must(engine.Each(must(m.store.Rooms(engine.ID{}, engine.MaxPage)), m.store.Room))
+	slices.SortStableFunc(all, func(a, b engine.Room) int { return strings.Compare(a.Name, b.Name) }) // the ID of general has no seed
 	for _, r := range all {
 		switch action := m.from.IntN(10); {
 		case action == 0 && !r.Direct:
 			m.t.Log("delete", r.Name)
-			m.change(r.ID, core.KindRoomDeleted, &core.RoomDeleted{})
+			m.change(r.ID, engine.KindRoomDeleted, &engine.RoomDeleted{})
 		case action == 1 && !r.Private:
 			m.t.Log("make default", r.Name)
-			m.change(r.ID, core.KindRoomDetails, &core.RoomDetails{Default: new(true)})
+			m.change(r.ID, engine.KindRoomDetails, &engine.RoomDetails{Default: new(true)})
 		case action < 7:
 			m.writeIn(r)
 		}
 	}
 }
 
-func (m *move) writeIn(r core.Room) {
+func (m *move) writeIn(r engine.Room) {
 	if !r.Private {
 		m.join("local", r.ID)
 	}
 	var writers []string
-	for _, member := range must(m.store.Members(r.ID, core.ID{}, core.MaxPage)) {
-		if member.Role != core.RoleGuest {
+	for _, member := range must(m.store.Members(r.ID, engine.ID{}, engine.MaxPage)) {
+		if member.Role != engine.RoleGuest {
 			writers = append(writers, member.Username)
 		}
 	}
-	roots := []core.ID{{}}
-	for _, message := range must(m.store.History(r.ID, core.Range{}, core.ID{})).Items {
+	roots := []engine.ID{{}}
+	for _, message := range must(m.store.History(r.ID, engine.Range{}, engine.ID{})).Items {
 		if !message.Deleted {
 			roots = append(roots, message.ID)
 		}
@@ -181,7 +181,7 @@ func (m *move) compare() {
 			continue // no export of Discord names them
 		}
 		m.check(err)
-		reads := m.readable(&core.Identity{User: user})
+		reads := m.readable(&engine.Identity{User: user})
 		if disabled := must(m.store.Account(user)).Disabled; disabled != p.foreign {
 			m.t.Fatalf("%+v is disabled: %v", p, disabled)
 		}
@@ -197,15 +197,15 @@ func (m *move) compare() {
 }
 
 // readable counts the words that the engine lets somebody read in all rooms, or for nil those that are stored.
-func (s *site) readable(who *core.Identity) map[string]int {
+func (s *site) readable(who *engine.Identity) map[string]int {
 	words := map[string]int{}
-	for _, id := range must(s.store.Rooms(core.ID{}, core.MaxPage)) {
-		for after := new(core.MakeID(1, 0)); after != nil; {
-			page, err := s.store.History(id, core.Range{After: *after}, core.ID{})
+	for _, id := range must(s.store.Rooms(engine.ID{}, engine.MaxPage)) {
+		for after := new(engine.MakeID(1, 0)); after != nil; {
+			page, err := s.store.History(id, engine.Range{After: *after}, engine.ID{})
 			if who != nil {
-				page, err = s.Engine.History(who, id, core.Range{After: *after})
+				page, err = s.Engine.History(who, id, engine.Range{After: *after})
 			}
-			if !errors.Is(err, core.ErrForbidden) {
+			if !errors.Is(err, engine.ErrForbidden) {
 				s.check(ignoreNotFound(err))
 			}
 			for _, m := range page.Items {
@@ -219,11 +219,11 @@ func (s *site) readable(who *core.Identity) map[string]int {
 	return words
 }
 
-func (s *site) change(room core.ID, kind core.Kind, payload any) {
-	must(s.Engine.Write(s.t.Context(), func(b *core.Batch) error { return b.Append(&core.Event{Kind: kind, Room: room, Payload: payload}) }))
+func (s *site) change(room engine.ID, kind engine.Kind, payload any) {
+	must(s.Engine.Write(s.t.Context(), func(b *engine.Batch) error { return b.Append(&engine.Event{Kind: kind, Room: room, Payload: payload}) }))
 }
 
-func (s *site) join(name string, room core.ID) {
+func (s *site) join(name string, room engine.ID) {
 	_, _, err := rooms.Join(s.t.Context(), s.Engine, s.user(name), room)
 	s.check(err)
 }

@@ -10,7 +10,7 @@
 //   - A person becomes an existing account only if the operator says so, never by name. Private history
 //     goes only into a private room, and no import adds members to a private room that it has not created.
 //     The exceptions are an app's own subjects and keys (server_subjects.go, server_keys.go).
-//   - Messages keep their millisecond. They arrive as read, and cause no push or webhook (internal/core/import.go).
+//   - Messages keep their millisecond. They arrive as read, and cause no push or webhook (engine/import.go).
 //   - Memory grows with people and rooms, not with messages, except in an undo and in package discord.
 //
 // # Data flow

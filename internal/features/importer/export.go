@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -214,10 +214,10 @@ func (x *Export) SetEmail(key, address string) {
 }
 
 func (x *Export) request(dryRun bool) planRequest {
-	in := planRequest{DryRun: dryRun, HasData: x.hasData, Newest: core.Time(max(0, x.newest.UnixMilli())), People: x.People(), Messages: x.sizes}
+	in := planRequest{DryRun: dryRun, HasData: x.hasData, Newest: engine.Time(max(0, x.newest.UnixMilli())), People: x.People(), Messages: x.sizes}
 	in.Oldest = in.Newest
 	for _, oldest := range x.oldest {
-		in.Oldest = min(in.Oldest, core.Time(oldest.UnixMilli()))
+		in.Oldest = min(in.Oldest, engine.Time(oldest.UnixMilli()))
 	}
 	for _, key := range slices.Sorted(maps.Keys(x.rooms)) {
 		in.Rooms = append(in.Rooms, *x.rooms[key])

@@ -9,21 +9,21 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
-func (s appSite) direct(token, other string) core.ID {
-	view, _, err := rooms.DirectRoom(s.t.Context(), s.Engine, s.signIn(token), []core.ID{s.signIn(other).User})
+func (s appSite) direct(token, other string) engine.ID {
+	view, _, err := rooms.DirectRoom(s.t.Context(), s.Engine, s.signIn(token), []engine.ID{s.signIn(other).User})
 	return must(view, err).ID
 }
 
 // wantPosts checks the text, the names of the files and the data of each message.
-func (s appSite) wantPosts(room core.ID, want ...string) {
+func (s appSite) wantPosts(room engine.ID, want ...string) {
 	s.t.Helper()
 	var got []string
-	for _, m := range must(s.store.History(room, core.Range{Limit: core.MaxPage}, core.ID{})).Items {
+	for _, m := range must(s.store.History(room, engine.Range{Limit: engine.MaxPage}, engine.ID{})).Items {
 		post := m.Body
 		for _, f := range m.Files {
 			post += "+" + f.Name
@@ -44,7 +44,7 @@ func TestTablesSenderAndReceiver(t *testing.T) {
 	a := appTables{"users": threeUsers, "messages": "id,senderId,receiverId,text,createdAt\n" +
 		"1,1,2,hi,1600000001\n2,2,1,hello,1600000002\n3,3,1,psst,1600000003\n4,2,2,buy tea,1600000004\n5,99,2,from a deleted user,1600000005\n"}
 	before := s.direct("1", "2")
-	s.happen(core.KindPosted, before, s.signIn("1").User, &core.Posted{Body: "new"})
+	s.happen(engine.KindPosted, before, s.signIn("1").User, &engine.Posted{Body: "new"})
 	for range 2 {
 		wantCount(t, s.bring(a), record.KindMessage, Count{Imported: 5})
 		wantCount(t, s.bring(a), record.KindMessage, Count{Present: 5})
@@ -147,7 +147,7 @@ func TestTablesMisreadIDs(t *testing.T) {
 	old.bring(a)
 	wantRefusal("user")
 	wantCount(t, old.bring(a), record.KindMessage, Count{Present: 1})
-	s.happen(core.KindAccountSet, core.ID{}, s.user("ada").User, &core.AccountSet{Deleted: true})
+	s.happen(engine.KindAccountSet, engine.ID{}, s.user("ada").User, &engine.AccountSet{Deleted: true})
 	wantRefusal("room")
 	old.undo(a)
 	s.bring(a)

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/importer/tables"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -65,7 +65,7 @@ func (s appSite) bring(a appTables) *Report {
 
 func (s appSite) undo(a appTables) Undone { return must(s.read(a).Undo(s.t.Context(), s.node, false)) }
 
-func (s appSite) signIn(token string) *core.Identity {
+func (s appSite) signIn(token string) *engine.Identity {
 	return must(s.Engine.Authenticate(s.t.Context(), token))
 }
 
@@ -75,10 +75,10 @@ const hiddenRoom = "(hidden)"
 func (s appSite) wantRead(token, ref string, want ...string) {
 	s.t.Helper()
 	var got []string
-	if id, err := s.Engine.FindRoomOf(s.signIn(token), ref); errors.Is(err, core.ErrNotFound) {
+	if id, err := s.Engine.FindRoomOf(s.signIn(token), ref); errors.Is(err, engine.ErrNotFound) {
 		got = []string{hiddenRoom}
 	} else {
-		for _, m := range must(s.store.History(must(id, err), core.Range{Limit: core.MaxPage}, core.ID{})).Items {
+		for _, m := range must(s.store.History(must(id, err), engine.Range{Limit: engine.MaxPage}, engine.ID{})).Items {
 			if !m.Deleted {
 				got = append(got, m.Body)
 			}
@@ -104,7 +104,7 @@ func (s appSite) wantReported(r *Report, reason string) {
 }
 
 // happen stores an event as if another node had written it.
-func (s appSite) happen(kind core.Kind, room, user core.ID, payload any) {
+func (s appSite) happen(kind engine.Kind, room, user engine.ID, payload any) {
 	l := log{origin: 7, seq: s.store.Position().Seq(7), stamp: s.Engine.Newest()}
 	l.add(s.now(), kind, room, user, payload)
 	must(0, s.Server.write(&l, 1))
@@ -205,7 +205,7 @@ func TestTablesUndo(t *testing.T) {
 
 	// A room with a new message stays, and closes.
 	s.bring(wrong)
-	s.happen(core.KindPosted, must(s.Engine.FindRoom("key:staff")), s.signIn("3 key:staff").User, &core.Posted{Body: "new"})
+	s.happen(engine.KindPosted, must(s.Engine.FindRoom("key:staff")), s.signIn("3 key:staff").User, &engine.Posted{Body: "new"})
 	s.undo(wrong)
 	s.bring(a)
 	s.wantRead("2", "key:staff", "first", "second", "new")
@@ -215,8 +215,8 @@ func TestTablesUndo(t *testing.T) {
 func TestTablesDeletedHere(t *testing.T) {
 	s, a := newAppSite(t), smallApp()
 	s.bring(a)
-	s.happen(core.KindRoomDeleted, must(s.Engine.FindRoom("key:staff")), core.ID{}, &core.RoomDeleted{})
-	s.happen(core.KindAccountSet, core.ID{}, s.signIn("3").User, &core.AccountSet{Deleted: true})
+	s.happen(engine.KindRoomDeleted, must(s.Engine.FindRoom("key:staff")), engine.ID{}, &engine.RoomDeleted{})
+	s.happen(engine.KindAccountSet, engine.ID{}, s.signIn("3").User, &engine.AccountSet{Deleted: true})
 	wantCount(t, s.bring(a), record.KindMessage, Count{Present: 1, Skipped: 3})
 	s.wantRead("1", "key:staff", hiddenRoom)
 	s.undo(a)

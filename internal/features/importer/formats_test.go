@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -71,11 +71,11 @@ func (s *site) send(x *Export, to Target) *Report {
 
 func (s *site) load(files zipped) *Report { return s.send(s.read(files), Target{}) }
 
-func (s *site) roomNamed(name string) core.Room {
+func (s *site) roomNamed(name string) engine.Room {
 	return must(s.store.Room(must(s.store.RoomNamed(name))))
 }
 
-func (s *site) account(name string) core.Account { return must(s.store.Account(s.user(name).User)) }
+func (s *site) account(name string) engine.Account { return must(s.store.Account(s.user(name).User)) }
 
 // wantSaid compares the messages of a room that are not deleted, as "author: text".
 func (s *site) wantSaid(room string, want ...string) {
@@ -123,7 +123,7 @@ func TestSlackGuestsStayOut(t *testing.T) {
 	s.load(export)
 	for name, want := range map[string]string{"ada": "user false", "gus": "guest false", "uli": "guest false", "out": "guest true", "ext": "guest true"} {
 		a := s.account(name)
-		_, err := s.Engine.History(s.user(name), first.Rooms[0].ID, core.Range{})
+		_, err := s.Engine.History(s.user(name), first.Rooms[0].ID, engine.Range{})
 		if fmt.Sprint(a.Role, " ", a.Disabled) != want || (err == nil) != (name == "ada") {
 			t.Errorf("%+v reads a public room with %v", a, err)
 		}
@@ -137,11 +137,11 @@ func TestDeactivatedInALaterExport(t *testing.T) {
 	export["users.json"] = `[{"id":"U1","name":"ada"},{"id":"U2","name":"bob"},{"id":"U3","name":"ulla","is_restricted":true}]`
 	s.load(export)
 	change := func(name string, c accounts.AccountChange) {
-		_, _, err := accounts.ChangeAccount(ctx, s.Engine, core.TheOperator, s.user(name).User, c)
+		_, _, err := accounts.ChangeAccount(ctx, s.Engine, engine.TheOperator, s.user(name).User, c)
 		s.check(err)
 	}
 	change("ada", accounts.AccountChange{Password: new("correct horse")})
-	link, _, err := accounts.PasswordLink(s.Engine, core.TheOperator, s.user("ulla").User, 0)
+	link, _, err := accounts.PasswordLink(s.Engine, engine.TheOperator, s.user("ulla").User, 0)
 	s.check(err)
 	export["users.json"] = strings.ReplaceAll(export["users.json"], "}", `,"deleted":true}`)
 	r := s.load(export)
@@ -180,7 +180,7 @@ func TestMattermostGuestsTeamsAndWebhooks(t *testing.T) {
 			t.Errorf("%+v has the wrong access", r)
 		}
 	}
-	if s.wantSaid("open", "ada: a (edited)", "jenkins: b", "webhook: c"); !s.account("jenkins").Bot || s.account("gus").Role != core.RoleGuest {
+	if s.wantSaid("open", "ada: a (edited)", "jenkins: b", "webhook: c"); !s.account("jenkins").Bot || s.account("gus").Role != engine.RoleGuest {
 		t.Error("jenkins must be a bot, and gus a guest")
 	}
 }
@@ -264,8 +264,8 @@ func TestLaterExportRemovesPromotedMember(t *testing.T) {
 	c.rooms[0].Moderators = []string{"ann"}
 	id := s.bring(c).Rooms[0].ID
 	c.rooms[0].Members = []string{"ann"}
-	for _, want := range []core.Role{core.RoleNone, core.RoleOwner} { // the second time she is added here
-		must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, s.user("eve").User, core.RoleOwner))
+	for _, want := range []engine.Role{engine.RoleNone, engine.RoleOwner} { // the second time she is added here
+		must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, s.user("eve").User, engine.RoleOwner))
 		if s.bring(c); must(s.store.Role(id, s.user("eve").User)) != want {
 			t.Errorf("eve's role is not %v", want)
 		}
@@ -275,7 +275,7 @@ func TestLaterExportRemovesPromotedMember(t *testing.T) {
 func TestAddresses(t *testing.T) {
 	s, export := newSite(t), slackWith()
 	boss := s.addUser("boss")
-	must(s.Engine.Write(t.Context(), func(b *core.Batch) error { return email.Set(b, boss.User, email.Address{Address: "b@example.org"}) }))
+	must(s.Engine.Write(t.Context(), func(b *engine.Batch) error { return email.Set(b, boss.User, email.Address{Address: "b@example.org"}) }))
 	export["users.json"] = `[{"id":"U1","name":"ada","profile":{"email":"Ada@example.org"}},{"id":"U2","name":"bob","profile":{"email":"b@example.org"}},{"id":"U3","name":"cy"}]`
 	for range 2 {
 		var risks Risks
@@ -410,7 +410,7 @@ func TestCustomEmoji(t *testing.T) {
 			t.Error("the undo has left the emoji")
 		}
 		wantCount(t, s.load(export), record.KindEmoji, Count{Imported: 1})
-		must(community.SetEmoji(t.Context(), s.Engine, core.TheOperator, "party", core.StoredFile{}))
+		must(community.SetEmoji(t.Context(), s.Engine, engine.TheOperator, "party", engine.StoredFile{}))
 		wantCount(t, s.load(export), record.KindEmoji, Count{Skipped: 1})
 	}
 }

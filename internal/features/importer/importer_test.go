@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -37,8 +37,8 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func newSite(t *testing.T, changes ...func(*core.Config)) *site {
-	var config core.Config
+func newSite(t *testing.T, changes ...func(*engine.Config)) *site {
+	var config engine.Config
 	for _, change := range changes {
 		change(&config)
 	}
@@ -46,14 +46,14 @@ func newSite(t *testing.T, changes ...func(*core.Config)) *site {
 	e, store := n.Engine, n.Storage
 	return &site{t: t, store: store, steps: -1, Server: &Server{
 		Engine: e, Store: store, Now: time.Now, MaxMessage: e.MaxMessage(), MaxUpload: 100,
-		Apply: func(ctx context.Context, events []*core.Event) error { _, err := e.Apply(ctx, events); return err },
+		Apply: func(ctx context.Context, events []*engine.Event) error { _, err := e.Apply(ctx, events); return err },
 		Flush: func(context.Context) error { return nil },
-		SaveEmoji: func(_ context.Context, from io.Reader) (core.StoredFile, error) {
+		SaveEmoji: func(_ context.Context, from io.Reader) (engine.StoredFile, error) {
 			image, err := io.ReadAll(from)
-			return core.StoredFile{Hash: sha256.Sum256(image), Size: int64(len(image))}, err
+			return engine.StoredFile{Hash: sha256.Sum256(image), Size: int64(len(image))}, err
 		},
-		Save: func(n core.NewUpload, _ io.Reader) (core.Attachment, error) {
-			return core.Attachment{Name: n.Name, Size: n.Size, Hash: core.FileHash{1}}, nil
+		Save: func(n engine.NewUpload, _ io.Reader) (engine.Attachment, error) {
+			return engine.Attachment{Name: n.Name, Size: n.Size, Hash: engine.FileHash{1}}, nil
 		},
 	}}
 }
@@ -97,20 +97,20 @@ func (s *site) try(c chat, to Target) (*Report, error) {
 
 func (s *site) bring(c chat) *Report { return must(s.try(c, Target{})) }
 
-func (s *site) user(name string) *core.Identity {
-	return &core.Identity{User: must(s.store.UserNamed(name))}
+func (s *site) user(name string) *engine.Identity {
+	return &engine.Identity{User: must(s.store.UserNamed(name))}
 }
 
-func (s *site) addUser(name string) *core.Identity {
-	if _, _, err := accounts.AddAccount(s.t.Context(), s.Engine, core.TheOperator, accounts.NewAccount{Username: name}); err != nil {
+func (s *site) addUser(name string) *engine.Identity {
+	if _, _, err := accounts.AddAccount(s.t.Context(), s.Engine, engine.TheOperator, accounts.NewAccount{Username: name}); err != nil {
 		s.t.Fatal(err)
 	}
 	return s.user(name)
 }
 
-func (s *site) history(room string) (all []core.Message) {
-	for after := core.MakeID(1, 0); ; after = all[len(all)-1].ID {
-		page := must(s.store.History(must(s.store.RoomNamed(room)), core.Range{After: after, Limit: core.MaxPage}, core.ID{}))
+func (s *site) history(room string) (all []engine.Message) {
+	for after := engine.MakeID(1, 0); ; after = all[len(all)-1].ID {
+		page := must(s.store.History(must(s.store.RoomNamed(room)), engine.Range{After: after, Limit: engine.MaxPage}, engine.ID{}))
 		if all = append(all, page.Items...); page.Next == nil {
 			return all
 		}
@@ -180,7 +180,7 @@ func TestInterruptedAndRepeated(t *testing.T) {
 		again := s.bring(c)
 		wantCount(t, again, record.KindMessage, Count{Present: 6000})
 		wantCount(t, again, record.KindReaction, Count{Present: 1200})
-		got, bodies := map[string]core.Message{}, map[core.ID]string{}
+		got, bodies := map[string]engine.Message{}, map[engine.ID]string{}
 		for _, m := range slices.Concat(s.history("a"), s.history("b")) {
 			got[m.Body], bodies[m.ID] = m, m.Body
 		}
@@ -214,11 +214,11 @@ func TestNameAloneOpensNothing(t *testing.T) {
 	r := must(s.try(c, Target{Accounts: map[string]string{"bob": "Boss"}}))
 	s.wantBodies("secret")
 	s.wantBodies("plans")
-	if rooms := must(s.store.RoomsOf(ann.User, core.ID{}, 10)); len(rooms) != 2 {
+	if rooms := must(s.store.RoomsOf(ann.User, engine.ID{}, 10)); len(rooms) != 2 {
 		t.Errorf("the other ann is in %v", rooms)
 	}
 	for _, made := range r.Rooms {
-		if must(s.store.Role(made.ID, boss.User)) != core.RoleMember || must(s.store.Room(made.ID)).Private != (made.From == "secret") {
+		if must(s.store.Role(made.ID, boss.User)) != engine.RoleMember || must(s.store.Room(made.ID)).Private != (made.From == "secret") {
 			t.Errorf("%+v lacks the chosen account, or has other access", made)
 		}
 	}
@@ -238,9 +238,9 @@ func TestChangesHereOutlastAnImport(t *testing.T) {
 	must(s.Engine.Delete(ctx, ann, id, list[0].ID))
 	must(s.Engine.React(ctx, bob, id, list[1].ID, "👍", true))
 	must(rooms.RemoveMember(ctx, s.Engine, bob, id, bob.User))
-	must(s.store.Erase(ctx, core.MakeID(s.Engine.Newest()+1, 0), nil))
+	must(s.store.Erase(ctx, engine.MakeID(s.Engine.Newest()+1, 0), nil))
 	wantCount(t, s.bring(c), record.KindReaction, Count{Present: 1})
-	if s.wantBodies("a", "", "two"); len(s.history("a")[1].Reactions) > 0 || must(s.store.Role(id, bob.User)) != core.RoleNone {
+	if s.wantBodies("a", "", "two"); len(s.history("a")[1].Reactions) > 0 || must(s.store.Role(id, bob.User)) != engine.RoleNone {
 		t.Error("the reaction or the member is back")
 	}
 }
@@ -250,12 +250,12 @@ func TestLaterExportRemovesMembers(t *testing.T) {
 	c := chat{people: []string{"ann", "eve"}, rooms: []record.Room{room("hr", record.Private, "ann", "eve")}}
 	c.rooms[0].Moderators = []string{"ann"}
 	id, guest := s.bring(c).Rooms[0].ID, s.addUser("guest")
-	must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, guest.User, core.RoleMember))
+	must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, guest.User, engine.RoleMember))
 	for _, members := range [][]string{{"ann"}, {"ann", "eve"}} {
 		c.rooms[0].Members = members
 		s.bring(c)
-		if (must(s.store.Role(id, s.user("eve").User)) != core.RoleNone) != (len(members) == 2) || must(s.store.Role(id, guest.User)) == core.RoleNone {
-			t.Errorf("after %q the members are %v", members, must(s.store.Members(id, core.ID{}, 10)))
+		if (must(s.store.Role(id, s.user("eve").User)) != engine.RoleNone) != (len(members) == 2) || must(s.store.Role(id, guest.User)) == engine.RoleNone {
+			t.Errorf("after %q the members are %v", members, must(s.store.Members(id, engine.ID{}, 10)))
 		}
 	}
 }
@@ -269,8 +269,8 @@ func TestOlderExportLetsNobodyBackIn(t *testing.T) {
 			s.bring(c)
 		}
 		r := s.bring(older).Rooms[0]
-		if !r.Outdated || must(s.store.Role(r.ID, s.user("eve").User)) != core.RoleNone || must(s.store.Role(r.ID, s.user("new").User)) == core.RoleNone {
-			t.Errorf("%+v has the members %v", r, must(s.store.Members(r.ID, core.ID{}, 10)))
+		if !r.Outdated || must(s.store.Role(r.ID, s.user("eve").User)) != engine.RoleNone || must(s.store.Role(r.ID, s.user("new").User)) == engine.RoleNone {
+			t.Errorf("%+v has the members %v", r, must(s.store.Members(r.ID, engine.ID{}, 10)))
 		}
 	}
 }
@@ -298,12 +298,12 @@ func TestRoomClosedHereGainsNoMembers(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.bring(chat{people: []string{"bob"}, rooms: []record.Room{room("ops", record.Public, "bob")}})
-	if _, _, err := rooms.UpdateRoom(t.Context(), s.Engine, ann, made.ID, core.RoomChange{Private: new(true)}); err != nil {
+	if _, _, err := rooms.UpdateRoom(t.Context(), s.Engine, ann, made.ID, engine.RoomChange{Private: new(true)}); err != nil {
 		t.Fatal(err)
 	}
 	for _, access := range []record.Access{record.Private, record.Public} {
 		s.bring(chat{people: []string{"bob", "zed"}, rooms: []record.Room{room("ops", access, "bob", "zed")}})
-		if must(s.store.Role(made.ID, s.user("zed").User)) != core.RoleNone {
+		if must(s.store.Role(made.ID, s.user("zed").User)) != engine.RoleNone {
 			t.Errorf("a room with access %d has added a member", access)
 		}
 	}
@@ -314,7 +314,7 @@ func TestRisksComeBeforeAnyWrite(t *testing.T) {
 	s.addUser("ann")
 	c := chat{people: []string{"ann"}, rooms: []record.Room{room("a", record.Public)}, messages: []record.Message{say("a", "ann", 1, "old")}}
 	before, risks := s.store.Position(), Risks{}
-	_, err := s.try(c, Target{Retention: func(core.ID) time.Duration { return time.Hour }, Confirm: func(r Risks) error { risks = r; return errCut }})
+	_, err := s.try(c, Target{Retention: func(engine.ID) time.Duration { return time.Hour }, Confirm: func(r Risks) error { risks = r; return errCut }})
 	if !errors.Is(err, errCut) || !risks.Expiring || !slices.Equal(risks.Namesakes, []string{"ann"}) || !s.store.Position().Equal(before) {
 		t.Errorf("%v, with %+v, at %s", err, risks, s.store.Position())
 	}
@@ -325,7 +325,7 @@ func TestHistoryIsReadAndLivePostsAreNot(t *testing.T) {
 	ann, bob := s.addUser("ann"), s.addUser("bob")
 	made, _, err := rooms.CreateRoom(ctx, s.Engine, ann, rooms.NewRoom{Name: "general"})
 	if err == nil {
-		_, _, err = s.Engine.Post(ctx, ann, core.NewMessage{Room: made.ID, Body: "live"})
+		_, _, err = s.Engine.Post(ctx, ann, engine.NewMessage{Room: made.ID, Body: "live"})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -340,7 +340,7 @@ func TestHistoryIsReadAndLivePostsAreNot(t *testing.T) {
 	}
 	must(s.try(c, Target{Accounts: map[string]string{"B": "bob"}}))
 	list := s.history("general")
-	if m := list[1]; m.Body != "hi @bob" || !slices.Equal(m.Mentions, []core.ID{bob.User}) {
+	if m := list[1]; m.Body != "hi @bob" || !slices.Equal(m.Mentions, []engine.ID{bob.User}) {
 		t.Errorf("a mention became %+v", m)
 	}
 	if u := must(s.store.Unread(made.ID, bob.User)); u.Messages != 1 || u.Mentions != 0 {
@@ -370,7 +370,7 @@ func TestDryRunAndFutureStoreNothing(t *testing.T) {
 	s := newSite(t)
 	c := chat{people: []string{"ann"}, rooms: []record.Room{room("a", record.Public)}, messages: []record.Message{say("a", "ann", 1, "old"), say("a", "ann", 3e9, "future"), say("b", "ann", 1, "nowhere")}}
 	before := s.store.Position()
-	r := must(s.try(c, Target{DryRun: true, Retention: func(core.ID) time.Duration { return time.Hour }}))
+	r := must(s.try(c, Target{DryRun: true, Retention: func(engine.ID) time.Duration { return time.Hour }}))
 	if wantCount(t, r, record.KindMessage, Count{Imported: 1, Skipped: 2}); r.Expiring != 1 || !s.store.Position().Equal(before) {
 		t.Errorf("%d would expire, and the store is at %s", r.Expiring, s.store.Position())
 	}
@@ -389,10 +389,10 @@ func TestReturnOfAFailedNode(t *testing.T) {
 		}
 	}
 	failed, other := newSite(t), newSite(t)
-	var late []*core.Event
+	var late []*engine.Event
 	apply := failed.Apply
-	failed.Apply = func(ctx context.Context, events []*core.Event) (err error) {
-		if len(late) > 0 || events[0].Kind == core.KindPosted {
+	failed.Apply = func(ctx context.Context, events []*engine.Event) (err error) {
+		if len(late) > 0 || events[0].Kind == engine.KindPosted {
 			late = append(late, events...)
 		} else {
 			err = other.Apply(ctx, events)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -18,13 +18,13 @@ import (
 
 var (
 	// namedAfterOwner keeps the verdict on a room, because an erasure removes the usernames that it rests on.
-	namedAfterOwner = core.RecordType[bool]{Name: "import.personal_name", Owner: lifecycle.Room, NoCopy: true}
-	erasedNames     = core.RecordType[bool](lifecycle.ErasedName)
+	namedAfterOwner = engine.RecordType[bool]{Name: "import.personal_name", Owner: lifecycle.Room, NoCopy: true}
+	erasedNames     = engine.RecordType[bool](lifecycle.ErasedName)
 )
 
 // startMigration migrates at once, after each deletion, and every hour: an account that is in no room leaves
 // no record of its deletion.
-func startMigration(e *core.Engine, _ feature.Settings) (stop func() error, err error) {
+func startMigration(e *engine.Engine, _ feature.Settings) (stop func() error, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	deleted, unwatch := accounts.Deletions.Watch(e)
 	stopped := make(chan struct{})
@@ -52,25 +52,25 @@ func startMigration(e *core.Engine, _ feature.Settings) (stop func() error, err 
 	}, nil
 }
 
-func migrateNotes(ctx context.Context, e *core.Engine, plans planCache) error {
+func migrateNotes(ctx context.Context, e *engine.Engine, plans planCache) error {
 	rooms, err := plans.candidates(ctx, e.Store())
 	if err != nil {
 		return err
 	}
 	err = judge(ctx, e, rooms)
 	for _, c := range rooms {
-		err = core.FirstError(err, ignoreNotFound(c.anonymize(ctx, e)))
+		err = engine.FirstError(err, ignoreNotFound(c.anonymize(ctx, e)))
 	}
 	return err
 }
 
 // judge stores a verdict on each room that has none.
-func judge(ctx context.Context, e *core.Engine, rooms []candidate) error {
-	var usernames map[core.ID][]string
+func judge(ctx context.Context, e *engine.Engine, rooms []candidate) error {
+	var usernames map[engine.ID][]string
 	for _, c := range rooms {
 		_, gone := e.Store().Room(c.id)
 		_, judged, err := namedAfterOwner.GetOf(e.Store(), c.id, "")
-		if err := core.FirstError(err, ignoreNotFound(gone)); err != nil {
+		if err := engine.FirstError(err, ignoreNotFound(gone)); err != nil {
 			return err
 		}
 		if judged || gone != nil {
@@ -87,11 +87,11 @@ func judge(ctx context.Context, e *core.Engine, rooms []candidate) error {
 		if len(usernames[c.owner]) == 0 { // the account is on its way from another node
 			continue
 		}
-		_, err = e.Update(ctx, func(u *core.Update) error {
+		_, err = e.Update(ctx, func(u *engine.Update) error {
 			if _, judged, err := namedAfterOwner.GetOf(u, c.id, ""); err != nil || judged {
 				return err
 			}
-			return namedAfterOwner.Set(u, core.OfRoom(c.id), "", c.isNamedAfter(usernames[c.owner]))
+			return namedAfterOwner.Set(u, engine.OfRoom(c.id), "", c.isNamedAfter(usernames[c.owner]))
 		})
 		if ignoreNotFound(err) != nil {
 			return err
@@ -101,27 +101,27 @@ func judge(ctx context.Context, e *core.Engine, rooms []candidate) error {
 }
 
 // anonymize removes a deleted person's name from their room. It keeps a name or title that somebody has chosen since.
-func (c candidate) anonymize(ctx context.Context, e *core.Engine) error {
-	hash := core.ErasedName(c.name)
+func (c candidate) anonymize(ctx context.Context, e *engine.Engine) error {
+	hash := engine.ErasedName(c.name)
 	personal, _, err1 := namedAfterOwner.GetOf(e.Store(), c.id, "")
 	_, done, err2 := erasedNames.GetOf(e.Store(), c.id, hash)
 	owner, err3 := e.Store().Standing(c.owner)
-	if err := core.FirstError(err1, err2, err3); err != nil || !personal || done || !owner.Deleted {
+	if err := engine.FirstError(err1, err2, err3); err != nil || !personal || done || !owner.Deleted {
 		return err
 	}
-	_, err := e.Write(ctx, func(b *core.Batch) error {
+	_, err := e.Write(ctx, func(b *engine.Batch) error {
 		r, err := b.Tx.Room(c.id)
 		if err == nil && r.Title != "" && r.Title == c.title {
-			err = b.Append(&core.Event{Kind: core.KindRoomDetails, Room: c.id, Payload: &core.RoomDetails{Title: new("")}})
+			err = b.Append(&engine.Event{Kind: engine.KindRoomDetails, Room: c.id, Payload: &engine.RoomDetails{Title: new("")}})
 		}
 		if err == nil && accounts.WithoutSuffix(r.Name) == c.name {
 			name := fmt.Sprintf("imported-notes-%x", c.id[len(c.id)-4:])
-			err = b.Append(&core.Event{Kind: core.KindRoomUpdated, Room: c.id, Payload: &core.RoomUpdated{Name: &name}})
+			err = b.Append(&engine.Event{Kind: engine.KindRoomUpdated, Room: c.id, Payload: &engine.RoomUpdated{Name: &name}})
 		}
 		if err != nil {
 			return err
 		}
-		return erasedNames.SetIn(b, core.OfRoom(c.id), hash, true)
+		return erasedNames.SetIn(b, engine.OfRoom(c.id), hash, true)
 	})
 	return err
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
@@ -20,7 +20,7 @@ const personalPrefix = "notes-"
 
 // candidate is a room, as a plan has created it, that meets all conditions except perhaps that on the username.
 type candidate struct {
-	id, owner   core.ID
+	id, owner   engine.ID
 	name, title string
 	hasTopic    bool
 }
@@ -35,7 +35,7 @@ func (c candidate) isNamedAfter(usernames []string) bool {
 	return slices.ContainsFunc(usernames, func(username string) bool {
 		if username == "" {
 			// Only conversations of Mattermost have topics, and their keys are known.
-			if c.hasTopic && c.id != core.DerivedID("imported room", "direct,"+url.PathEscape(shown)) {
+			if c.hasTopic && c.id != engine.DerivedID("imported room", "direct,"+url.PathEscape(shown)) {
 				return false
 			}
 			username = shown
@@ -48,14 +48,14 @@ func (c candidate) isNamedAfter(usernames []string) bool {
 }
 
 // planCache has the candidates of each import, so that a node reads its log once.
-type planCache map[core.Origin]cachedPlan
+type planCache map[engine.Origin]cachedPlan
 
 type cachedPlan struct {
 	last  uint64
 	rooms []candidate
 }
 
-func (plans planCache) candidates(ctx context.Context, store core.Store) (all []candidate, _ error) {
+func (plans planCache) candidates(ctx context.Context, store engine.Store) (all []candidate, _ error) {
 	for origin, last := range store.Position().All() {
 		if origin.Imported() && plans[origin].last != last {
 			rooms, err := readCandidates(ctx, store, origin, last)
@@ -69,13 +69,13 @@ func (plans planCache) candidates(ctx context.Context, store core.Store) (all []
 	return all, nil
 }
 
-func readCandidates(ctx context.Context, store core.Store, origin core.Origin, last uint64) (list []candidate, _ error) {
+func readCandidates(ctx context.Context, store engine.Store, origin engine.Origin, last uint64) (list []candidate, _ error) {
 	var c *candidate // the last of the list: a plan has the events of a room together
 	for entry, err := range store.Events(origin, 0, last) {
-		if err := cmp.Or(err, ctx.Err()); err != nil || entry.Kind == core.KindPosted { // a log of messages is no plan
+		if err := cmp.Or(err, ctx.Err()); err != nil || entry.Kind == engine.KindPosted { // a log of messages is no plan
 			return nil, err
 		}
-		if entry.Kind != core.KindRoomCreated && entry.Kind != core.KindRecordSet && (c == nil || entry.Room != c.id) {
+		if entry.Kind != engine.KindRoomCreated && entry.Kind != engine.KindRecordSet && (c == nil || entry.Room != c.id) {
 			continue
 		}
 		ev, err := entry.Load()
@@ -83,21 +83,21 @@ func readCandidates(ctx context.Context, store core.Store, origin core.Origin, l
 			return nil, err
 		}
 		switch p := ev.Payload.(type) {
-		case *core.RecordSet:
+		case *engine.RecordSet:
 			if p.Type == manifests.Name {
 				return nil, nil
 			}
-		case *core.RoomCreated:
+		case *engine.RoomCreated:
 			if p.Private && strings.HasPrefix(p.Name, personalPrefix) {
 				list = append(list, candidate{id: ev.Room, name: p.Name, hasTopic: p.Topic != ""})
 				c = &list[len(list)-1]
 			}
-		case *core.RoomDetails:
+		case *engine.RoomDetails:
 			if p.Title != nil {
 				c.title = *p.Title
 			}
-		case *core.MemberSet:
-			if p.Role == core.RoleOwner && c.owner.IsZero() {
+		case *engine.MemberSet:
+			if p.Role == engine.RoleOwner && c.owner.IsZero() {
 				c.owner = ev.User
 			} else {
 				list, c = list[:len(list)-1], nil
@@ -108,14 +108,14 @@ func readCandidates(ctx context.Context, store core.Store, origin core.Origin, l
 }
 
 // allUsernames returns every username that each account has had. It scans the whole log.
-func allUsernames(ctx context.Context, store core.Store) (map[core.ID][]string, error) {
-	names := map[core.ID][]string{}
+func allUsernames(ctx context.Context, store engine.Store) (map[engine.ID][]string, error) {
+	names := map[engine.ID][]string{}
 	for origin, last := range store.Position().All() {
 		for entry, err := range store.Events(origin, 0, last) {
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return nil, err
 			}
-			if entry.Kind != core.KindUserCreated && entry.Kind != core.KindUserUpdated {
+			if entry.Kind != engine.KindUserCreated && entry.Kind != engine.KindUserUpdated {
 				continue
 			}
 			ev, err := entry.Load()
@@ -123,9 +123,9 @@ func allUsernames(ctx context.Context, store core.Store) (map[core.ID][]string, 
 				return nil, err
 			}
 			switch p := ev.Payload.(type) {
-			case *core.UserCreated:
+			case *engine.UserCreated:
 				names[ev.User] = append(names[ev.User], p.Username)
-			case *core.UserUpdated:
+			case *engine.UserUpdated:
 				if p.Username != nil {
 					names[ev.User] = append(names[ev.User], *p.Username)
 				}

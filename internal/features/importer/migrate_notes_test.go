@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
@@ -30,11 +30,11 @@ func (s *site) planAsV3(rooms ...record.Room) map[string]Room {
 }
 
 func (s *site) deleteUser(name string) {
-	must(accounts.DeleteAccount(s.t.Context(), s.Engine, core.TheOperator, s.user(name).User))
+	must(accounts.DeleteAccount(s.t.Context(), s.Engine, engine.TheOperator, s.user(name).User))
 }
 
 func (s *site) rename(room, name string) {
-	must(roomadmin.AdminUpdateRoom(s.t.Context(), s.Engine, core.TheOperator, must(s.store.RoomNamed(room)), core.RoomChange{Name: &name}))
+	must(roomadmin.AdminUpdateRoom(s.t.Context(), s.Engine, engine.TheOperator, must(s.store.RoomNamed(room)), engine.RoomChange{Name: &name}))
 }
 
 func (s *site) migrate() { must(0, migrateNotes(s.t.Context(), s.Engine, planCache{})) }
@@ -89,7 +89,7 @@ func TestNotesLoseTheirOwnersName(t *testing.T) {
 			rooms := s.planAsV3(notes("D1", ""), notes("D2", ""), notes("D3", ""), notes("direct,"+ada, "to do"), topical, titled,
 				ownedRoom("notes-bob", "bob"), ownedRoom("notes-board", ada), ownedRoom("notes-team", ada, "bob"))
 			s.rename(rooms["D3"].Name, "diary")
-			_, _, err := accounts.ChangeAccount(t.Context(), s.Engine, core.TheOperator, s.user(ada).User, accounts.AccountChange{Username: new("countess")})
+			_, _, err := accounts.ChangeAccount(t.Context(), s.Engine, engine.TheOperator, s.user(ada).User, accounts.AccountChange{Username: new("countess")})
 			must(0, err)
 			for step := range strings.FieldsSeq(steps + " migrate erase") {
 				map[string]func(){"migrate": s.migrate, "erase": s.eraseNow, "delete": func() { s.deleteUser("countess") }}[step]()

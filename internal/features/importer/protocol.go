@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -42,7 +42,7 @@ type planRequest struct {
 	DryRun         bool
 	Mail           bool              // the node must be able to send e-mail
 	HasData        bool              // some messages have
-	Oldest, Newest core.Time         // of the export's messages
+	Oldest, Newest engine.Time       // of the export's messages
 	Messages       map[string]uint64 // by the key of a room
 	People         []record.Person
 	Rooms          []record.Room
@@ -64,17 +64,17 @@ func (in planRequest) step(name string) string {
 }
 
 type plan struct {
-	Run        core.Origin // zero in a dry run
+	Run        engine.Origin // zero in a dry run
 	People     map[string]Account
 	Rooms      map[string]Room
-	Now        core.Time
+	Now        engine.Time
 	MaxMessage int
 	MaxUpload  int64
 }
 
 // Account is what a person becomes.
 type Account struct {
-	ID         core.ID
+	ID         engine.ID
 	Username   string
 	New        bool   // this run creates it
 	Chosen     bool   // the operator has chosen an existing one for this run
@@ -86,45 +86,45 @@ type Account struct {
 	Email      string // of an unclaimed account
 	EmailTaken bool   // by another account
 
-	own, shared core.ID // see idsOfPerson
-	ofSubject   bool    // see server_subjects.go
+	own, shared engine.ID // see idsOfPerson
+	ofSubject   bool      // see server_subjects.go
 }
 
 // Room is where the messages of a room go.
 type Room struct {
-	ID       core.ID   `json:"id"`
-	From     string    `json:"from"` // its name in the export; empty for a conversation
-	Name     string    `json:"name"`
-	Private  bool      `json:"private"`
-	New      bool      `json:"new"`
-	Merged   bool      `json:"merged"`             // into a room that no import has created
-	Refusal  string    `json:"refusal,omitempty"`  // why it is skipped
-	Removed  []string  `json:"removed,omitempty"`  // members whom the export no longer lists
-	Added    []string  `json:"added,omitempty"`    // to a private room that exists
-	Outdated bool      `json:"outdated,omitempty"` // a private room that has its members from a later export
-	Unsorted bool      `json:"-"`                  // its category exceeds a limit
-	Closed   bool      `json:"closed,omitempty"`   // it was public until this import
-	Owner    string    `json:"owner,omitempty"`    // who gets it although the export does not say so
-	Guests   bool      `json:"-"`                  // it is Merged, and has guests who are no members in the export
-	Former   []core.ID `json:"-"`                  // the rooms in which undos may have left some of its messages
+	ID       engine.ID   `json:"id"`
+	From     string      `json:"from"` // its name in the export; empty for a conversation
+	Name     string      `json:"name"`
+	Private  bool        `json:"private"`
+	New      bool        `json:"new"`
+	Merged   bool        `json:"merged"`             // into a room that no import has created
+	Refusal  string      `json:"refusal,omitempty"`  // why it is skipped
+	Removed  []string    `json:"removed,omitempty"`  // members whom the export no longer lists
+	Added    []string    `json:"added,omitempty"`    // to a private room that exists
+	Outdated bool        `json:"outdated,omitempty"` // a private room that has its members from a later export
+	Unsorted bool        `json:"-"`                  // its category exceeds a limit
+	Closed   bool        `json:"closed,omitempty"`   // it was public until this import
+	Owner    string      `json:"owner,omitempty"`    // who gets it although the export does not say so
+	Guests   bool        `json:"-"`                  // it is Merged, and has guests who are no members in the export
+	Former   []engine.ID `json:"-"`                  // the rooms in which undos may have left some of its messages
 
 	Key       string   `json:"key,omitempty"` // record.Room.AppKey
 	KeyIsName bool     `json:"-"`             // of another room
 	Others    []string `json:"-"`             // it is Merged by its Key, and has these members whom the export does not list
 
-	own     core.ID // of an existing room: its ID unless it is Merged
-	partial bool    // of an existing room: record.Room.Partial
+	own     engine.ID // of an existing room: its ID unless it is Merged
+	partial bool      // of an existing room: record.Room.Partial
 }
 
 // ref finds an imported message in its room.
 type ref struct {
-	At    core.Time
+	At    engine.Time
 	Nonce string
 }
 
 type message struct {
 	Ref, Parent, Quote ref
-	Room, Author       core.ID
+	Room, Author       engine.ID
 	Parts              []part // one, unless the text is too long for that
 	Data               string // of its first post
 	Broadcast          bool
@@ -136,26 +136,26 @@ type message struct {
 	Title       string // these are as in record.Message
 	Aliases     []ref
 	OtherParent ref
-	Former      []core.ID // of its Room
+	Former      []engine.ID // of its Room
 }
 
 type file struct {
-	Note   string           // the line that names it in the message if it is lost
-	Stored *core.Attachment // nil: this run has not stored it
+	Note   string             // the line that names it in the message if it is lost
+	Stored *engine.Attachment // nil: this run has not stored it
 }
 
 type part struct {
 	Body     string
-	Mentions []core.ID
+	Mentions []engine.ID
 }
 
 type reaction struct {
-	User  core.ID
+	User  engine.ID
 	Emoji string
 }
 
 type batch struct {
-	Run      core.Origin // zero: store nothing
+	Run      engine.Origin // zero: store nothing
 	Messages []message
 	More     bool // the node may respond before it has stored them; an error is then that of the next step
 }
@@ -182,12 +182,12 @@ type outcome struct {
 }
 
 type finishRequest struct {
-	Run   core.Origin
-	Rooms []core.ID
+	Run   engine.Origin
+	Rooms []engine.ID
 }
 
 type undoRequest struct {
-	Run      core.Origin
+	Run      engine.Origin
 	Messages []message // with only Ref and Room
 	Room     string    // a key
 	Emoji    []string  // names, at the end
@@ -205,7 +205,7 @@ type emojiOutcome struct {
 }
 
 type savedFile struct {
-	File    core.Attachment
+	File    engine.Attachment
 	Refusal string
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
@@ -40,15 +40,15 @@ func TestUndoRepairsAnOpenedRoom(t *testing.T) {
 			wantProblem(t, s.bring(c), PublicHere, 1) // the operator may only have forgotten --public
 			switch meanwhile {
 			case "closed":
-				s.change(id, core.KindRoomUpdated, &core.RoomUpdated{Private: new(true)})
+				s.change(id, engine.KindRoomUpdated, &engine.RoomUpdated{Private: new(true)})
 			case "default":
-				s.change(id, core.KindRoomDetails, &core.RoomDetails{Default: new(true)})
+				s.change(id, engine.KindRoomDetails, &engine.RoomDetails{Default: new(true)})
 			case "deleted":
-				s.change(id, core.KindRoomDeleted, &core.RoomDeleted{})
+				s.change(id, engine.KindRoomDeleted, &engine.RoomDeleted{})
 				wantProblem(t, s.bring(c), RoomDeleted, 1)
 			}
 			if s.takeBack(c); meanwhile == "deleted after the undo" {
-				s.change(id, core.KindRoomDeleted, &core.RoomDeleted{})
+				s.change(id, engine.KindRoomDeleted, &engine.RoomDeleted{})
 			}
 			before := s.describe()
 			planned := must(s.try(c, Target{DryRun: true})).Rooms[0]
@@ -72,9 +72,9 @@ func TestJoiningWhileARoomCloses(t *testing.T) {
 	s, c := newSite(t), chat{[]string{"ann"}, []record.Room{room("staff", record.Public, "ann")}, []record.Message{say("staff", "ann", 1, "pay")}}
 	s.addUser("eve")
 	id, apply := s.bring(c).Rooms[0].ID, s.Apply
-	s.write("ann", id, core.ID{})
+	s.write("ann", id, engine.ID{})
 	s.takeBack(c)
-	s.Apply = func(ctx context.Context, events []*core.Event) error {
+	s.Apply = func(ctx context.Context, events []*engine.Event) error {
 		s.Apply = apply
 		s.join("eve", id)
 		return apply(ctx, events)
@@ -89,7 +89,7 @@ func TestLaterExportKeepsAMemberWhoWasAddedAgain(t *testing.T) {
 	c.rooms[0].Moderators = []string{"ann"}
 	id := s.bring(c).Rooms[0].ID
 	must(rooms.RemoveMember(t.Context(), s.Engine, s.user("ann"), id, s.user("eve").User))
-	must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, s.user("eve").User, core.RoleMember))
+	must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, s.user("eve").User, engine.RoleMember))
 	c.rooms[0].Members = []string{"ann"}
 	s.bring(c)
 	s.wantReaders("pay", "ann", "eve")

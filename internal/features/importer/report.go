@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -47,7 +47,7 @@ type Mapping struct {
 }
 
 func mappings(people []record.Person, p plan) []Mapping {
-	list, uses := []Mapping{}, map[core.ID]int{}
+	list, uses := []Mapping{}, map[engine.ID]int{}
 	for _, a := range p.People {
 		uses[a.ID]++
 	}

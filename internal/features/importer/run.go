@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -26,7 +26,7 @@ type Target struct {
 	// Download gets the files that the export only links to; nil: they are skipped.
 	Download Downloader
 	// Retention returns how long a room keeps messages, or zero for no limit. It may be nil.
-	Retention func(room core.ID) time.Duration
+	Retention func(room engine.ID) time.Duration
 	// Confirm is called before anything is stored, if the operator may be making a mistake that no later run
 	// can correct. An error ends the import. It may be nil.
 	Confirm func(Risks) error
@@ -147,7 +147,7 @@ func (r *runner) confirm(ctx context.Context, in planRequest) error {
 	return r.Confirm(risks)
 }
 
-func (r *runner) expires(room core.ID, age time.Duration) bool {
+func (r *runner) expires(room engine.ID, age time.Duration) bool {
 	return r.Retention != nil && r.Retention(room) > 0 && age > r.Retention(room)
 }
 
@@ -187,9 +187,9 @@ func (r *runner) add(ctx context.Context, m *record.Message) error {
 // checkData returns the data of a message as it is stored. The key klatch would let a user of the old chat write
 // what only bots and the server may, such as buttons.
 func checkData(text string) (string, error) {
-	data, err := core.CompactData(text)
+	data, err := engine.CompactData(text)
 	if err != nil {
-		return "", errors.New(core.AsError(err).Message)
+		return "", errors.New(engine.AsError(err).Message)
 	}
 	var reserved struct{ Klatch json.RawMessage }
 	if strings.HasPrefix(data, "{") && json.Unmarshal([]byte(data), &reserved) == nil && reserved.Klatch != nil {
@@ -198,7 +198,7 @@ func checkData(text string) (string, error) {
 	return data, nil
 }
 
-func (r *runner) convert(m *record.Message, room Room, author core.ID) message {
+func (r *runner) convert(m *record.Message, room Room, author engine.ID) message {
 	out := message{Ref: refOf(m.Ref), Room: room.ID, Author: author, Parts: r.partsOf(m.Text), Broadcast: m.Broadcast, Edited: m.Edited, Pinned: m.Pinned}
 	out.Title, out.Former = printable(m.Title), room.Former
 	out.Data = m.Data
@@ -231,7 +231,7 @@ func (r *runner) convert(m *record.Message, room Room, author core.ID) message {
 func refOf(m record.Ref) ref {
 	sum := sha256.Sum256(strconv.AppendInt([]byte(m.Key+" "), m.Time.UnixMicro(), 10))
 	at := m.Time.UnixMilli()
-	return ref{core.Time(at), "i" + strconv.FormatInt(at, 36) + base64.RawURLEncoding.EncodeToString(sum[:9])}
+	return ref{engine.Time(at), "i" + strconv.FormatInt(at, 36) + base64.RawURLEncoding.EncodeToString(sum[:9])}
 }
 
 // partsOf gives mentions their usernames, and splits a text that is too long for the node.

@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -47,7 +47,7 @@ func (r *runner) sendFiles(ctx context.Context) error {
 		var notes []string
 		for j, f := range source.Files {
 			var lost *lostFile
-			var stored core.Attachment
+			var stored engine.Attachment
 			switch {
 			case o.Message == expired:
 				err = &lostFile{reason: record.WithMessage}
@@ -81,7 +81,7 @@ func (r *runner) sendFiles(ctx context.Context) error {
 
 // sendFile copies a file to a temporary one first: the node must know its size, and an error of the
 // source must not look like one of the node.
-func (r *runner) sendFile(ctx context.Context, f record.File) (file core.Attachment, err error) {
+func (r *runner) sendFile(ctx context.Context, f record.File) (file engine.Attachment, err error) {
 	if f.Path == "" && f.Content == nil && r.Download == nil {
 		return file, &lostFile{reason: NotDownloaded}
 	}

@@ -13,44 +13,44 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // Store is implemented by package storage.
 type Store interface {
-	core.Store
-	core.RoomFinder
+	engine.Store
+	engine.RoomFinder
 	// MessagesAt lists the messages that a room has from one millisecond, and tells when its next one is.
-	MessagesAt(room core.ID, at core.Time) (list []core.Message, next core.Time, err error)
+	MessagesAt(room engine.ID, at engine.Time) (list []engine.Message, next engine.Time, err error)
 	// UnreadAfter is Unread as if the user had read up to a message.
-	UnreadAfter(room, user, marker core.ID) (core.Unread, error)
+	UnreadAfter(room, user, marker engine.ID) (engine.Unread, error)
 	// ExpiredBefore returns the ID below which a room's messages have expired.
-	ExpiredBefore(room core.ID) (core.ID, error)
+	ExpiredBefore(room engine.ID) (engine.ID, error)
 	// RoleVersion returns the event that has decided a role; zero for a user who was never in the room.
-	RoleVersion(room, user core.ID) (core.ID, error)
+	RoleVersion(room, user engine.ID) (engine.ID, error)
 	// DeletionVersion returns the event that has deleted a message; zero if there is none.
-	DeletionVersion(room, message core.ID) (core.ID, error)
-	EachReaction(ctx context.Context, room, message core.ID, fn func(of core.MessageRef, user core.ID, emoji string)) error
+	DeletionVersion(room, message engine.ID) (engine.ID, error)
+	EachReaction(ctx context.Context, room, message engine.ID, fn func(of engine.MessageRef, user engine.ID, emoji string)) error
 	// EverReacted and EverSet are also true of what has been removed.
-	EverReacted(room, message, user core.ID, emoji string) (bool, error)
-	EverSet(owner core.ID, record *core.RecordSet) (bool, error)
+	EverReacted(room, message, user engine.ID, emoji string) (bool, error)
+	EverSet(owner engine.ID, record *engine.RecordSet) (bool, error)
 }
 
 // Server is the node's end of an import. It trusts its client, who is the operator.
 type Server struct {
-	Engine     *core.Engine
+	Engine     *engine.Engine
 	Store      Store
 	Now        func() time.Time
 	MaxMessage int
 	MaxUpload  int64
 	// Apply stores events, and may be called again with the same ones.
-	Apply func(context.Context, []*core.Event) error
+	Apply func(context.Context, []*engine.Event) error
 	// Save stores a file as durably as one that a user posts.
-	Save func(core.NewUpload, io.Reader) (core.Attachment, error)
+	Save func(engine.NewUpload, io.Reader) (engine.Attachment, error)
 	// SaveEmoji stores a small copy of an image.
-	SaveEmoji func(context.Context, io.Reader) (core.StoredFile, error)
+	SaveEmoji func(context.Context, io.Reader) (engine.StoredFile, error)
 	// Flush waits until another node has what this one has, if there is one.
 	Flush func(context.Context) error
 	// Away names a member of the cluster that is not reachable, if there is one. It may be nil.
@@ -64,15 +64,15 @@ type Server struct {
 // run is the import that began last.
 type run struct {
 	log
-	changed map[core.ID]bool    // rooms
-	adopted map[postKey]core.ID // by a root that is missing: the reply that has taken its place
-	storing sync.WaitGroup      // the last batch, while the next one is on its way
-	err     error               // of storing a batch. The log may have a gap now
-	opening log                 // its first event, until there are others
+	changed map[engine.ID]bool    // rooms
+	adopted map[postKey]engine.ID // by a root that is missing: the reply that has taken its place
+	storing sync.WaitGroup        // the last batch, while the next one is on its way
+	err     error                 // of storing a batch. The log may have a gap now
+	opening log                   // its first event, until there are others
 }
 
 // begun only makes the origin of a run known.
-var begun = core.RecordType[bool]{Name: "import.begun", Owner: lifecycle.Server}
+var begun = engine.RecordType[bool]{Name: "import.begun", Owner: lifecycle.Server}
 
 // Feature declares the records of imports. Their operations are on the control socket.
 var Feature = feature.Feature{
@@ -82,8 +82,8 @@ var Feature = feature.Feature{
 }
 
 func (s *Server) newRun() *run {
-	r := &run{log: s.newLog(), changed: map[core.ID]bool{}, adopted: map[postKey]core.ID{}}
-	r.add(0, core.KindRecordSet, core.ID{}, core.ID{}, &core.RecordSet{Type: begun.Name, Value: "true"})
+	r := &run{log: s.newLog(), changed: map[engine.ID]bool{}, adopted: map[postKey]engine.ID{}}
+	r.add(0, engine.KindRecordSet, engine.ID{}, engine.ID{}, &engine.RecordSet{Type: begun.Name, Value: "true"})
 	r.opening, r.events = r.log, nil
 	return r
 }
@@ -119,7 +119,7 @@ func (s *Server) catchUp(ctx context.Context) error {
 }
 
 // current returns the run with an origin, if it can go on.
-func (s *Server) current(origin core.Origin) (*run, error) {
+func (s *Server) current(origin engine.Origin) (*run, error) {
 	if s.run == nil || s.run.origin != origin {
 		return nil, errEnded
 	}
@@ -152,9 +152,9 @@ func (s *Server) Serve(ctx context.Context, step string, query url.Values, body 
 		return serve(ctx, s, body, undoing(s, (*undo).end))
 	case stepFile:
 		size, _ := strconv.ParseInt(query.Get("size"), 10, 64)
-		file, err := s.Save(core.NewUpload{Name: query.Get("name"), Type: query.Get("type"), Size: size, MinSize: size}, body)
-		if err != nil && core.AsError(err).Code == core.CodeInvalidField {
-			return encode(savedFile{Refusal: core.AsError(err).Message}, nil)
+		file, err := s.Save(engine.NewUpload{Name: query.Get("name"), Type: query.Get("type"), Size: size, MinSize: size}, body)
+		if err != nil && engine.AsError(err).Code == engine.CodeInvalidField {
+			return encode(savedFile{Refusal: engine.AsError(err).Message}, nil)
 		}
 		return encode(savedFile{File: file}, err)
 	}
@@ -184,29 +184,29 @@ func encode[T any](response T, err error) ([]byte, error) {
 
 // log collects the events of one origin.
 type log struct {
-	origin core.Origin
+	origin engine.Origin
 	seq    uint64
-	stamp  core.Stamp
-	events []*core.Event // not stored yet
+	stamp  engine.Stamp
+	events []*engine.Event // not stored yet
 }
 
 func (s *Server) newLog() log {
 	for {
-		if o := core.NewImportOrigin(s.Store.Position()); s.Store.Position().Seq(o) == 0 {
+		if o := engine.NewImportOrigin(s.Store.Position()); s.Store.Position().Seq(o) == 0 {
 			return log{origin: o}
 		}
 	}
 }
 
 // next returns the stamp for an event that happened at a time, or right after the one before it.
-func (l *log) next(at core.Time) core.Stamp { return max(l.stamp+1, core.StampAt(at.Std())) }
+func (l *log) next(at engine.Time) engine.Stamp { return max(l.stamp+1, engine.StampAt(at.Std())) }
 
 // add adds an event, and returns its ID.
-func (l *log) add(at core.Time, kind core.Kind, room, user core.ID, payload any) core.ID {
+func (l *log) add(at engine.Time, kind engine.Kind, room, user engine.ID, payload any) engine.ID {
 	l.seq++
 	l.stamp = l.next(at)
-	l.events = append(l.events, &core.Event{Origin: l.origin, Seq: l.seq, Stamp: l.stamp, Kind: kind, Room: room, User: user, Payload: payload})
-	return core.MakeID(l.stamp, l.origin)
+	l.events = append(l.events, &engine.Event{Origin: l.origin, Seq: l.seq, Stamp: l.stamp, Kind: kind, Room: room, User: user, Payload: payload})
+	return engine.MakeID(l.stamp, l.origin)
 }
 
 const (
@@ -229,7 +229,7 @@ func (s *Server) write(l *log, size int) (err error) {
 			if err = s.Engine.PrepareImport(context.Background()); err == nil {
 				err = s.Apply(context.Background(), some)
 			}
-			if !errors.Is(err, core.ErrUnavailable) || time.Now().After(end) {
+			if !errors.Is(err, engine.ErrUnavailable) || time.Now().After(end) {
 				break
 			}
 		}
@@ -240,7 +240,7 @@ func (s *Server) write(l *log, size int) (err error) {
 	return nil
 }
 
-func (s *Server) now() core.Time { return core.Time(s.Now().UnixMilli()) }
+func (s *Server) now() engine.Time { return engine.Time(s.Now().UnixMilli()) }
 
 // finish moves read markers past the history, and makes the sessions of changed rooms load them again.
 func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
@@ -258,7 +258,7 @@ func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
 		}
 	}
 	for room := range r.changed {
-		r.add(s.now(), core.KindRecordSet, room, core.ID{}, &core.RecordSet{Type: core.RecordImported, Value: "true"})
+		r.add(s.now(), engine.KindRecordSet, room, engine.ID{}, &engine.RecordSet{Type: engine.RecordImported, Value: "true"})
 	}
 	if err := s.write(&r.log, len(r.events)); err != nil {
 		return false, err
@@ -268,14 +268,14 @@ func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
 
 // markRead moves the markers of those members who have nothing else to read, so that their clients open
 // the room at its end.
-func (s *Server) markRead(r *run, room core.ID) error {
+func (s *Server) markRead(r *run, room engine.ID) error {
 	last, err := s.Store.Last(room)
 	if err != nil || !last.Origin().Imported() {
 		return ignoreNotFound(err)
 	}
-	unreadAfter := map[core.ID]bool{} // whether any message counts after a marker; most members have the same
-	for after := (core.ID{}); ; {
-		members, err := s.Store.Members(room, after, core.MaxPage)
+	unreadAfter := map[engine.ID]bool{} // whether any message counts after a marker; most members have the same
+	for after := (engine.ID{}); ; {
+		members, err := s.Store.Members(room, after, engine.MaxPage)
 		if err != nil || len(members) == 0 {
 			return ignoreNotFound(err)
 		}
@@ -285,20 +285,20 @@ func (s *Server) markRead(r *run, room core.ID) error {
 				return err
 			}
 			if after = m.ID; !unread && marker.Compare(last) < 0 {
-				r.add(s.now(), core.KindRead, room, m.ID, &core.Read{Message: last})
+				r.add(s.now(), engine.KindRead, room, m.ID, &engine.Read{Message: last})
 				r.changed[room] = true
 			}
 		}
 	}
 }
 
-func (s *Server) hasUnread(room, user core.ID, anyAfter map[core.ID]bool) (marker core.ID, _ bool, err error) {
+func (s *Server) hasUnread(room, user engine.ID, anyAfter map[engine.ID]bool) (marker engine.ID, _ bool, err error) {
 	if marker, err = s.Store.Marker(room, user); err != nil {
 		return marker, false, err
 	}
-	var unread core.Unread
+	var unread engine.Unread
 	if _, known := anyAfter[marker]; !known {
-		unread, err = s.Store.UnreadAfter(room, core.ID{}, marker)
+		unread, err = s.Store.UnreadAfter(room, engine.ID{}, marker)
 		anyAfter[marker] = unread.Messages > 0
 	}
 	if err == nil && anyAfter[marker] {
@@ -308,7 +308,7 @@ func (s *Server) hasUnread(room, user core.ID, anyAfter map[core.ID]bool) (marke
 }
 
 func ignoreNotFound(err error) error {
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return nil
 	}
 	return err

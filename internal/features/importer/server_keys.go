@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -17,24 +17,24 @@ import (
 
 // keyedRooms are the server's records of where the history of each key went, by sourceID. If that room is deleted
 // and the backend uses the key again, the history must not follow.
-var keyedRooms = core.RecordType[keyedRoom]{
+var keyedRooms = engine.RecordType[keyedRoom]{
 	Name: "import.keyed", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other},
 	Refs: lifecycle.Refs{"room": lifecycle.Other},
 }
 
 type keyedRoom struct {
-	Room    core.ID `json:"room"`
-	Created bool    `json:"created,omitempty"` // by an import
+	Room    engine.ID `json:"room"`
+	Created bool      `json:"created,omitempty"` // by an import
 }
 
 // keyedDestination is destinationOf for a room with a key.
 func (p *planner) keyedDestination(r record.Room) (d destination, err error) {
-	if err := core.CheckKey(r.AppKey); err != nil {
+	if err := engine.CheckKey(r.AppKey); err != nil {
 		return d, fmt.Errorf("%s: %w", r.Place, err)
 	}
 	to, err := p.roomOfKey(r)
 	if d = (destination{to.Room, to.Room}); !to.Created {
-		d.own = core.DerivedID("imported room", r.Key)
+		d.own = engine.DerivedID("imported room", r.Key)
 	}
 	if err != nil || !p.isCleared(r.Key, d.id) {
 		return d, err
@@ -47,32 +47,32 @@ func (p *planner) keyedDestination(r record.Room) (d destination, err error) {
 }
 
 func (p *planner) roomOfKey(r record.Room) (keyedRoom, error) {
-	before, found, err := keyedRooms.Get(p.Store, core.OfServer, sourceID(r.Key))
+	before, found, err := keyedRooms.Get(p.Store, engine.OfServer, sourceID(r.Key))
 	if err != nil {
 		return before, err
 	}
 	if found {
 		_, gone := p.Store.Room(before.Room)
-		_, removed, err := undone.Get(p.Store, core.OfServer, before.Room.String())
+		_, removed, err := undone.Get(p.Store, engine.OfServer, before.Room.String())
 		if err := errors.Join(ignoreNotFound(gone), err); err != nil || gone == nil || !removed && !p.isCleared(r.Key, before.Room) {
 			return before, err
 		}
 	}
 	k, err := p.Engine.RoomOfKey(p.Engine.Store(), r.AppKey)
-	to := keyedRoom{Room: k.Id, Created: k.State != core.KeyInUse}
+	to := keyedRoom{Room: k.Id, Created: k.State != engine.KeyInUse}
 	if err == nil && to.Created {
 		to.Room, err = k.Successor()
 	}
-	return to, errors.Join(err, p.setJSON(core.ID{}, core.ID{}, keyedRooms.Name, sourceID(r.Key), to))
+	return to, errors.Join(err, p.setJSON(engine.ID{}, engine.ID{}, keyedRooms.Name, sourceID(r.Key), to))
 }
 
 // nameOfKeyed returns the name of a new room, and whether another room has its key as name.
-func (p *planner) nameOfKeyed(key string, id core.ID) (name string, taken bool, err error) {
-	if name, err = core.NameForKey(p.Engine.Store(), key, id); p.roomNames[name] {
-		name = core.AnonymousName(id)
+func (p *planner) nameOfKeyed(key string, id engine.ID) (name string, taken bool, err error) {
+	if name, err = engine.NameForKey(p.Engine.Store(), key, id); p.roomNames[name] {
+		name = engine.AnonymousName(id)
 	}
 	p.roomNames[name] = true
-	return name, name != key && core.CheckRoomName(key) == nil, err
+	return name, name != key && engine.CheckRoomName(key) == nil, err
 }
 
 // attachKey makes a key lead to its room, also if an earlier run was interrupted before that. A room that a
@@ -82,23 +82,23 @@ func (p *planner) attachKey(r record.Room, room Room) error {
 		return nil
 	}
 	k, err1 := p.Engine.RoomOfKey(p.Engine.Store(), r.AppKey)
-	key, found, err2 := core.RoomKeys.GetOf(p.Store, room.ID, "")
+	key, found, err2 := engine.RoomKeys.GetOf(p.Store, room.ID, "")
 	err := errors.Join(err1, err2)
-	if err == nil && k.State == core.KeyDeleted {
-		err = p.setJSON(k.Id, core.ID{}, core.RecordRoomSuccessor, "", room.ID)
+	if err == nil && k.State == engine.KeyDeleted {
+		err = p.setJSON(k.Id, engine.ID{}, engine.RecordRoomSuccessor, "", room.ID)
 	}
 	if err == nil && !found {
-		err = p.setJSON(room.ID, core.ID{}, core.RecordRoomKey, "", core.RoomKey{Key: r.AppKey})
+		err = p.setJSON(room.ID, engine.ID{}, engine.RecordRoomKey, "", engine.RoomKey{Key: r.AppKey})
 	}
 	if err != nil || !key.Claimed {
 		return err
 	}
 	here, err := p.Store.Room(room.ID)
 	if title := oneLine(r.Title, maxTitle); here.Title == "" && title != "" {
-		p.emit(core.KindRoomDetails, room.ID, core.ID{}, &core.RoomDetails{Title: &title})
+		p.emit(engine.KindRoomDetails, room.ID, engine.ID{}, &engine.RoomDetails{Title: &title})
 	}
 	if topic := oneLine(r.Topic, maxTopic); here.Topic == "" && topic != "" {
-		p.emit(core.KindRoomUpdated, room.ID, core.ID{}, &core.RoomUpdated{Topic: &topic})
+		p.emit(engine.KindRoomUpdated, room.ID, engine.ID{}, &engine.RoomUpdated{Topic: &topic})
 	}
 	return err
 }
@@ -113,12 +113,12 @@ func (u *undo) removeKeyedMembers(planned Room) error {
 	if _, dated, err := membersAsOf.GetOf(u.Store, r.ID, ""); err != nil {
 		return err
 	} else if dated {
-		u.set(r.ID, &core.RecordSet{Type: membersAsOf.Name, Value: fmt.Sprint(membersUndone)})
+		u.set(r.ID, &engine.RecordSet{Type: membersAsOf.Name, Value: fmt.Sprint(membersUndone)})
 	}
-	for after := (core.ID{}); ; {
-		members, err := u.Store.Members(r.ID, after, core.MaxPage)
+	for after := (engine.ID{}); ; {
+		members, err := u.Store.Members(r.ID, after, engine.MaxPage)
 		if err != nil || len(members) == 0 {
-			return core.FirstError(err, u.write(&u.log, writeEvents))
+			return engine.FirstError(err, u.write(&u.log, writeEvents))
 		}
 		for _, m := range members {
 			version, err := u.Store.RoleVersion(r.ID, m.ID)
@@ -126,7 +126,7 @@ func (u *undo) removeKeyedMembers(planned Room) error {
 				return err
 			}
 			if version.Origin().Imported() && !r.authors[m.ID] {
-				u.emit(core.KindMemberSet, r.ID, m.ID, &core.MemberSet{Role: core.RoleNone})
+				u.emit(engine.KindMemberSet, r.ID, m.ID, &engine.MemberSet{Role: engine.RoleNone})
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/pins"
 )
 
@@ -17,7 +17,7 @@ import (
 const (
 	maxFiles    = 20
 	maxEmojis   = 50
-	maxMentions = core.PresenceLimit
+	maxMentions = engine.PresenceLimit
 )
 
 // batchWriter turns the messages of one batch into events. Its maps have what it has read of the store,
@@ -25,30 +25,30 @@ const (
 type batchWriter struct {
 	*Server
 	*run
-	newest  core.Stamp                          // of the stored messages that it has met; new ones sort after them
-	moments map[moment]map[string]*core.Message // by nonce
-	empty   map[core.ID][2]core.Time            // by room: the store has no message between these
-	expired map[core.ID]core.ID                 // by room
-	pinned  map[core.ID]map[core.ID]bool        // by room
-	undone  map[postKey]int                     // how many copies undos have deleted
+	newest  engine.Stamp                          // of the stored messages that it has met; new ones sort after them
+	moments map[moment]map[string]*engine.Message // by nonce
+	empty   map[engine.ID][2]engine.Time          // by room: the store has no message between these
+	expired map[engine.ID]engine.ID               // by room
+	pinned  map[engine.ID]map[engine.ID]bool      // by room
+	undone  map[postKey]int                       // how many copies undos have deleted
 }
 
 type moment struct {
-	room core.ID
-	at   core.Time
+	room engine.ID
+	at   engine.Time
 }
 
 // postKey identifies the copies of an imported post.
 type postKey struct {
-	room  core.ID
+	room  engine.ID
 	nonce string
 }
 
 func (s *Server) newBatchWriter(size int) *batchWriter {
 	return &batchWriter{
-		Server: s, run: &run{changed: map[core.ID]bool{}, adopted: map[postKey]core.ID{}},
-		moments: make(map[moment]map[string]*core.Message, size), empty: map[core.ID][2]core.Time{},
-		expired: map[core.ID]core.ID{}, pinned: map[core.ID]map[core.ID]bool{}, undone: map[postKey]int{},
+		Server: s, run: &run{changed: map[engine.ID]bool{}, adopted: map[postKey]engine.ID{}},
+		moments: make(map[moment]map[string]*engine.Message, size), empty: map[engine.ID][2]engine.Time{},
+		expired: map[engine.ID]engine.ID{}, pinned: map[engine.ID]map[engine.ID]bool{}, undone: map[postKey]int{},
 	}
 }
 
@@ -88,21 +88,21 @@ func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, er
 }
 
 // at returns the messages that a room has from one millisecond, by nonce, without those that an undo has deleted.
-func (w *batchWriter) at(room core.ID, at core.Time) (map[string]*core.Message, error) {
+func (w *batchWriter) at(room engine.ID, at engine.Time) (map[string]*engine.Message, error) {
 	if found, ok := w.moments[moment{room, at}]; ok {
 		return found, nil
 	}
-	found := map[string]*core.Message{}
+	found := map[string]*engine.Message{}
 	w.moments[moment{room, at}] = found
 	if empty := w.empty[room]; empty[0] < at && at < empty[1] {
 		return found, nil
 	}
 	list, next, err := w.Store.MessagesAt(room, at)
 	if at > w.empty[room][0] { // not the root of a thread
-		w.empty[room] = [2]core.Time{at, next}
+		w.empty[room] = [2]engine.Time{at, next}
 	}
 	for i := 0; err == nil && i < len(list); i++ {
-		var deletion core.ID
+		var deletion engine.ID
 		if list[i].Deleted {
 			deletion, err = w.Store.DeletionVersion(room, list[i].ID)
 		}
@@ -126,7 +126,7 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 		}
 		w.expired[m.Room] = before
 	}
-	if core.StampAt(m.Ref.At.Std()) < before.Stamp() {
+	if engine.StampAt(m.Ref.At.Std()) < before.Stamp() {
 		return outcome{Message: expired}, nil
 	}
 	now, err := w.at(m.Room, m.Ref.At)
@@ -161,8 +161,8 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 		if stored == nil {
 			w.stamp = max(w.stamp, w.newest)
 		}
-		stored, o.Orphan, o.Lacks = &core.Message{ReplyTo: reply.ReplyTo, ThreadOnly: !reply.ReplyTo.IsZero() && !m.Broadcast}, orphan, make([]bool, len(m.Files))
-		var files []core.Attachment
+		stored, o.Orphan, o.Lacks = &engine.Message{ReplyTo: reply.ReplyTo, ThreadOnly: !reply.ReplyTo.IsZero() && !m.Broadcast}, orphan, make([]bool, len(m.Files))
+		var files []engine.Attachment
 		for i, f := range m.Files {
 			if o.Lacks[i] = true; f.Stored != nil {
 				files = append(files, *f.Stored)
@@ -178,12 +178,12 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 }
 
 // inOtherZone reports whether the time of a stored message differs from at by no more than a zone's offset can.
-func inOtherZone(stored *core.Message, at core.Time) bool {
+func inOtherZone(stored *engine.Message, at engine.Time) bool {
 	return !stored.Deleted && stored.At != at && stored.At.Std().Sub(at.Std()).Abs() < 24*time.Hour
 }
 
 // decorate adds the reactions and the pin of a message.
-func (w *batchWriter) decorate(m *message, stored *core.Message, o outcome) (_ outcome, err error) {
+func (w *batchWriter) decorate(m *message, stored *engine.Message, o outcome) (_ outcome, err error) {
 	if o.Reactions, err = w.react(m, stored, o.Message == present); err == nil && m.Pinned {
 		o.Pin, err = w.pin(m, stored)
 	}
@@ -191,7 +191,7 @@ func (w *batchWriter) decorate(m *message, stored *core.Message, o outcome) (_ o
 }
 
 // alias returns what another import has stored in the place of a message, or nil.
-func (w *batchWriter) alias(m *message) (*core.Message, error) {
+func (w *batchWriter) alias(m *message) (*engine.Message, error) {
 	for i, alias := range m.Aliases {
 		from := w
 		if alias.At > m.Ref.At { // new messages must not sort after it
@@ -210,7 +210,7 @@ func (w *batchWriter) alias(m *message) (*core.Message, error) {
 }
 
 // addTitle adds the title of a thread to a post that was imported without it. A bold first line may be an older title.
-func (w *batchWriter) addTitle(post *core.Message, title string) {
+func (w *batchWriter) addTitle(post *engine.Message, title string) {
 	if title == "" || post.Room.IsZero() || post.Deleted || editedHere(post) { // a post of this batch has no room
 		return
 	}
@@ -223,25 +223,25 @@ func (w *batchWriter) addTitle(post *core.Message, title string) {
 
 // replaces reports whether a stored reply needs a new copy, which hides it by a lower ID. That is so if two
 // nodes have imported its root, and it belongs to the copy that is hidden now.
-func (w *batchWriter) replaces(stored *core.Message, root core.ID) bool {
+func (w *batchWriter) replaces(stored *engine.Message, root engine.ID) bool {
 	if root.IsZero() || stored.ReplyTo.IsZero() || stored.ReplyTo == root || stored.Deleted || editedHere(stored) {
 		return false
 	}
-	return core.MakeID(w.next(stored.At), w.origin).Compare(stored.ID) < 0
+	return engine.MakeID(w.next(stored.At), w.origin).Compare(stored.ID) < 0
 }
 
 // editedHere reports whether somebody has edited an imported message. An import's edits have the message's time.
-func editedHere(m *core.Message) bool { return m.EditedAt > m.At }
+func editedHere(m *engine.Message) bool { return m.EditedAt > m.At }
 
 // addLostFiles finds the files that a stored message still names as lost, or that its export did not have. Those
 // that have arrived now follow it, because no event adds a file to a message. now has the messages of its millisecond.
-func (w *batchWriter) addLostFiles(m *message, now map[string]*core.Message) []bool {
+func (w *batchWriter) addLostFiles(m *message, now map[string]*engine.Message) []bool {
 	first, lacks := now[m.Ref.Nonce], make([]bool, len(m.Files))
 	if len(m.Files) == 0 || first.Deleted {
 		return lacks
 	}
 	var text strings.Builder
-	var parts []*core.Message
+	var parts []*engine.Message
 	for i := 0; now[partNonce(m.Ref.Nonce, i)] != nil; i++ {
 		parts = append(parts, now[partNonce(m.Ref.Nonce, i)])
 		text.WriteString(parts[i].Body)
@@ -253,9 +253,9 @@ func (w *batchWriter) addLostFiles(m *message, now map[string]*core.Message) []b
 		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
 		lacks[i] = now[nonce] == nil && (withoutFiles || strings.Contains(text.String(), f.Note))
 		lost[f.Note] = lost[f.Note] || lacks[i] && f.Stored == nil
-		if lacks[i] && f.Stored != nil && !slices.ContainsFunc(first.Files, func(a core.Attachment) bool { return a.Hash == f.Stored.Hash && a.Name == f.Stored.Name }) {
+		if lacks[i] && f.Stored != nil && !slices.ContainsFunc(first.Files, func(a engine.Attachment) bool { return a.Hash == f.Stored.Hash && a.Name == f.Stored.Name }) {
 			w.stamp = max(w.stamp, w.newest)
-			now[nonce] = &core.Message{ID: w.post(m, nonce, core.Posted{ReplyTo: first.ReplyTo}, nil, []core.Attachment{*f.Stored})}
+			now[nonce] = &engine.Message{ID: w.post(m, nonce, engine.Posted{ReplyTo: first.ReplyTo}, nil, []engine.Attachment{*f.Stored})}
 		}
 	}
 	for _, part := range parts {
@@ -265,7 +265,7 @@ func (w *batchWriter) addLostFiles(m *message, now map[string]*core.Message) []b
 }
 
 // removeNotes removes the lines about files that are no longer lost. A post without other text keeps their names.
-func (w *batchWriter) removeNotes(post *core.Message, lost map[string]bool) {
+func (w *batchWriter) removeNotes(post *engine.Message, lost map[string]bool) {
 	body := strings.Join(slices.DeleteFunc(strings.Split(post.Body, "\n"), func(line string) bool {
 		isLost, isNote := lost[line]
 		return isNote && !isLost
@@ -279,9 +279,9 @@ func (w *batchWriter) removeNotes(post *core.Message, lost map[string]bool) {
 	w.edit(post, body)
 }
 
-func (w *batchWriter) edit(post *core.Message, body string) {
+func (w *batchWriter) edit(post *engine.Message, body string) {
 	post.Body, w.stamp = body, max(w.stamp, w.newest+2) // the edit before follows a post and its Attached
-	w.add(post.At, core.KindEdited, post.Room, post.User, &core.Edited{Message: post.ID, Body: body, Mentions: post.Mentions})
+	w.add(post.At, engine.KindEdited, post.Room, post.User, &engine.Edited{Message: post.ID, Body: body, Mentions: post.Mentions})
 }
 
 // copyMark precedes the number of a post's copy in its nonce. The first has none.
@@ -298,7 +298,7 @@ func partNonce(nonce string, i int) string {
 }
 
 // earlier returns the message that another one refers to; nil if it is not there.
-func (w *batchWriter) earlier(m *message, to ref) (*core.Message, error) {
+func (w *batchWriter) earlier(m *message, to ref) (*engine.Message, error) {
 	if to.At <= 0 || to.At > m.Ref.At {
 		return nil, nil
 	}
@@ -307,7 +307,7 @@ func (w *batchWriter) earlier(m *message, to ref) (*core.Message, error) {
 }
 
 // parent returns the fields of a post that say what it replies to, as the page sets them.
-func (w *batchWriter) parent(m *message) (reply core.Posted, missing bool, err error) {
+func (w *batchWriter) parent(m *message) (reply engine.Posted, missing bool, err error) {
 	parent, err := w.earlier(m, m.OtherParent)
 	if parent == nil && err == nil {
 		parent, err = w.earlier(m, m.Parent)
@@ -326,7 +326,7 @@ func (w *batchWriter) parent(m *message) (reply core.Posted, missing bool, err e
 }
 
 // post adds as many posts as the parts and files of a message need, and returns the ID of the first.
-func (w *batchWriter) post(m *message, nonce string, reply core.Posted, parts []part, files []core.Attachment) (first core.ID) {
+func (w *batchWriter) post(m *message, nonce string, reply engine.Posted, parts []part, files []engine.Attachment) (first engine.ID) {
 	for i := 0; i < len(parts) || len(files) > 0; i++ {
 		p := new(reply)
 		p.Nonce, p.ThreadOnly = partNonce(nonce, i), !p.ReplyTo.IsZero() && !m.Broadcast
@@ -341,26 +341,26 @@ func (w *batchWriter) post(m *message, nonce string, reply core.Posted, parts []
 		}
 		n := min(len(files), maxFiles)
 		p.Files, files = files[:n], files[n:]
-		id := w.add(m.Ref.At, core.KindPosted, m.Room, m.Author, p)
+		id := w.add(m.Ref.At, engine.KindPosted, m.Room, m.Author, p)
 		if i == 0 {
 			first = id
 		}
 		if n > 0 {
-			attached := &core.Attached{Message: id}
+			attached := &engine.Attached{Message: id}
 			for _, f := range p.Files {
 				attached.Files = append(attached.Files, f.Contents()...)
 			}
-			w.add(m.Ref.At, core.KindAttached, m.Room, m.Author, attached)
+			w.add(m.Ref.At, engine.KindAttached, m.Room, m.Author, attached)
 		}
 		if m.Edited && i == len(parts)-1 {
-			w.add(m.Ref.At, core.KindEdited, m.Room, m.Author, &core.Edited{Message: id, Body: p.Body, Mentions: p.Mentions})
+			w.add(m.Ref.At, engine.KindEdited, m.Room, m.Author, &engine.Edited{Message: id, Body: p.Body, Mentions: p.Mentions})
 		}
 	}
 	return first
 }
 
 // react adds the reactions that a message lacks. They have its time, so they lose to a removal here.
-func (w *batchWriter) react(m *message, stored *core.Message, old bool) (_ []fate, err error) {
+func (w *batchWriter) react(m *message, stored *engine.Message, old bool) (_ []fate, err error) {
 	fates, emojis := make([]fate, len(m.Reactions)), map[string]bool{}
 	for _, r := range stored.Reactions {
 		emojis[r.Emoji] = true
@@ -381,13 +381,13 @@ func (w *batchWriter) react(m *message, stored *core.Message, old bool) (_ []fat
 			fates[i] = overLimit
 		default:
 			emojis[r.Emoji] = true
-			w.add(m.Ref.At, core.KindReacted, m.Room, r.User, &core.Reacted{Message: stored.ID, Emoji: r.Emoji})
+			w.add(m.Ref.At, engine.KindReacted, m.Room, r.User, &engine.Reacted{Message: stored.ID, Emoji: r.Emoji})
 		}
 	}
 	return fates, nil
 }
 
-func (w *batchWriter) pin(m *message, stored *core.Message) (_ fate, err error) {
+func (w *batchWriter) pin(m *message, stored *engine.Message) (_ fate, err error) {
 	pinned, ok := w.pinned[m.Room]
 	if !ok {
 		if pinned, err = pins.In(w.Store, m.Room); err != nil {
@@ -404,6 +404,6 @@ func (w *batchWriter) pin(m *message, stored *core.Message) (_ fate, err error) 
 		return overLimit, nil
 	}
 	pinned[stored.ID] = true
-	w.add(m.Ref.At, core.KindRecordSet, m.Room, core.ID{}, set)
+	w.add(m.Ref.At, engine.KindRecordSet, m.Room, engine.ID{}, set)
 	return added, nil
 }

@@ -3,7 +3,7 @@ package importer
 import (
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // v0.6.0 took the ObjectId(...) of mongoexport's CSV for a part of subjects and keys. Neither can change, and an
@@ -16,7 +16,7 @@ func (p *planner) checkMisread(in planRequest) error {
 		if person.MisreadSubject == "" {
 			continue
 		}
-		standing, err := p.Store.Standing(core.UserOfSubject(person.MisreadSubject))
+		standing, err := p.Store.Standing(engine.UserOfSubject(person.MisreadSubject))
 		if ignoreNotFound(err) != nil {
 			return err
 		}
@@ -28,7 +28,7 @@ func (p *planner) checkMisread(in planRequest) error {
 		if r.MisreadKey == "" {
 			continue
 		}
-		before, found, err := keyedRooms.Get(p.Store, core.OfServer, sourceID(r.MisreadKey))
+		before, found, err := keyedRooms.Get(p.Store, engine.OfServer, sourceID(r.MisreadKey))
 		if err != nil {
 			return err
 		}

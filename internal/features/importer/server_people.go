@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -32,7 +32,7 @@ func (p *planner) person(person record.Person, chosen string) (Account, error) {
 	if ignoreNotFound(err) != nil {
 		return a, err
 	}
-	if person.Guest || person.Outsider || here.Role == core.RoleGuest {
+	if person.Guest || person.Outsider || here.Role == engine.RoleGuest {
 		p.guests[a.ID] = true
 	}
 	if a.Access, err = p.restrict(a, person); err == nil {
@@ -46,7 +46,7 @@ func (p *planner) person(person record.Person, chosen string) (Account, error) {
 
 // idsOfPerson returns the ID of a person's own account, and the account of record.Person.Shared if that exists.
 // They are the same if that has the person's name.
-func (p *planner) idsOfPerson(person record.Person) (own, shared core.ID, err error) {
+func (p *planner) idsOfPerson(person record.Person) (own, shared engine.ID, err error) {
 	if own, err = p.ownID("imported person", person.Identity); err != nil || person.Shared == "" {
 		return own, shared, err
 	}
@@ -55,13 +55,13 @@ func (p *planner) idsOfPerson(person record.Person) (own, shared core.ID, err er
 	if err1 != nil || err2 != nil || bot.Deleted {
 		return own, shared, errors.Join(err1, ignoreNotFound(err2))
 	}
-	if _, err = p.Store.User(own); errors.Is(err, core.ErrNotFound) && strings.EqualFold(bot.DisplayName, oneLine(person.Name, maxTitle)) {
+	if _, err = p.Store.User(own); errors.Is(err, engine.ErrNotFound) && strings.EqualFold(bot.DisplayName, oneLine(person.Name, maxTitle)) {
 		own = id
 	}
 	return own, id, ignoreNotFound(err)
 }
 
-func (p *planner) account(derived core.ID, person record.Person, chosen string) (Account, error) {
+func (p *planner) account(derived engine.ID, person record.Person, chosen string) (Account, error) {
 	id, recorded, err := p.targetOf(derived)
 	if err != nil {
 		return Account{}, err
@@ -76,11 +76,11 @@ func (p *planner) account(derived core.ID, person record.Person, chosen string) 
 		return Account{}, err
 	}
 	if free {
-		p.emit(core.KindRecordSet, core.ID{}, derived, &core.RecordSet{Type: spared.Name})
+		p.emit(engine.KindRecordSet, engine.ID{}, derived, &engine.RecordSet{Type: spared.Name})
 	}
 	if chosen != "" && !a.Deleted {
-		switch want, err := p.Store.UserNamed(core.NormalName(chosen)); {
-		case errors.Is(err, core.ErrNotFound):
+		switch want, err := p.Store.UserNamed(engine.NormalName(chosen)); {
+		case errors.Is(err, engine.ErrNotFound):
 			return Account{}, fmt.Errorf("the table of people gives %q the account %q, which does not exist: correct it, or leave the cell empty for a new account", person.Key, chosen)
 		case err != nil:
 			return Account{}, err
@@ -88,7 +88,7 @@ func (p *planner) account(derived core.ID, person record.Person, chosen string) 
 			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty or, if that was a mistake, undo each import that lists them with --undo", person.Key, chosen, a.Username)
 		case want != id:
 			p.setTarget(derived, want)
-			a := Account{ID: want, Username: core.NormalName(chosen), Chosen: true}
+			a := Account{ID: want, Username: engine.NormalName(chosen), Chosen: true}
 			if namesake, err := p.Store.UserNamed(wantedName(person)); err == nil && namesake != want {
 				a.Suggestion = wantedName(person)
 			}
@@ -127,26 +127,26 @@ func (p *planner) nameAccount(a *Account, person record.Person) (err error) {
 		if err == nil && name == wanted {
 			a.Suggestion = name
 		}
-		return err != nil && name != "channel" && core.CheckUsername(name) == nil, ignoreNotFound(err)
+		return err != nil && name != "channel" && engine.CheckUsername(name) == nil, ignoreNotFound(err)
 	})
 	return err
 }
 
-func (p *planner) newAccount(id core.ID, person record.Person) (a Account, err error) {
+func (p *planner) newAccount(id engine.ID, person record.Person) (a Account, err error) {
 	a = Account{ID: id, New: true, Unclaimed: !person.Bot && !person.Disabled}
 	err = p.nameAccount(&a, person)
 	// These come first, so that no interruption leaves a full member.
 	if person.Guest || person.Outsider {
 		p.makeGuest(id, person.Disabled)
 	} else if person.Disabled {
-		p.emit(core.KindAccountSet, core.ID{}, id, &core.AccountSet{Disabled: new(true)})
+		p.emit(engine.KindAccountSet, engine.ID{}, id, &engine.AccountSet{Disabled: new(true)})
 	}
-	p.emit(core.KindUserCreated, core.ID{}, id, &core.UserCreated{Username: a.Username, DisplayName: displayName(person), Bot: person.Bot})
+	p.emit(engine.KindUserCreated, engine.ID{}, id, &engine.UserCreated{Username: a.Username, DisplayName: displayName(person), Bot: person.Bot})
 	return a, err
 }
 
-func (p *planner) makeGuest(user core.ID, disabled bool) {
-	for _, e := range core.GuestEvents(user, core.ID{}, true, disabled) {
+func (p *planner) makeGuest(user engine.ID, disabled bool) {
+	for _, e := range engine.GuestEvents(user, engine.ID{}, true, disabled) {
 		p.emit(e.Kind, e.Room, e.User, e.Payload)
 	}
 }
@@ -164,9 +164,9 @@ func (p *planner) restrict(a Account, person record.Person) (string, error) {
 		return guest, nil
 	}
 	here, err1 := p.Store.Account(a.ID)
-	decided, err2 := p.Store.EverSet(a.ID, &core.RecordSet{Type: core.RecordGuest})
+	decided, err2 := p.Store.EverSet(a.ID, &engine.RecordSet{Type: engine.RecordGuest})
 	switch err := errors.Join(err1, err2); {
-	case err != nil || here.Role == core.RoleGuest:
+	case err != nil || here.Role == engine.RoleGuest:
 		return "", err
 	case a.ID != a.own || decided || here.Admin():
 		return "is a guest or of another organisation, but stays a full member here", nil
@@ -179,7 +179,7 @@ func (p *planner) restrict(a Account, person record.Person) (string, error) {
 }
 
 // deactivated is the record of an account that an import has disabled. If it is enabled, an administrator has decided that.
-var deactivated = core.RecordType[bool]{Name: "import.deactivated", Owner: lifecycle.User}
+var deactivated = engine.RecordType[bool]{Name: "import.deactivated", Owner: lifecycle.User}
 
 // deactivate disables the unclaimed account, or that of the subject, of a person who has been deactivated
 // since an earlier export.
@@ -201,14 +201,14 @@ func (p *planner) deactivate(a *Account, person record.Person) error {
 		if a.ofSubject {
 			a.Inactive = "is disabled in the export, and now here too"
 		}
-		p.emit(core.KindAccountSet, core.ID{}, a.ID, &core.AccountSet{Disabled: new(true)})
+		p.emit(engine.KindAccountSet, engine.ID{}, a.ID, &engine.AccountSet{Disabled: new(true)})
 	}
-	p.emit(core.KindRecordSet, core.ID{}, a.ID, &core.RecordSet{Type: deactivated.Name, Value: "true"})
+	p.emit(engine.KindRecordSet, engine.ID{}, a.ID, &engine.RecordSet{Type: deactivated.Name, Value: "true"})
 	return nil
 }
 
 type givenAddress struct {
-	user core.ID
+	user engine.ID
 	email.Address
 }
 
@@ -232,10 +232,10 @@ func (p *planner) address(a *Account, typed string) error {
 
 func (p *planner) storeAddresses(ctx context.Context) error {
 	for some := range slices.Chunk(slices.Sorted(maps.Keys(p.addresses)), 100) {
-		_, err := p.Engine.Write(ctx, func(b *core.Batch) error {
+		_, err := p.Engine.Write(ctx, func(b *engine.Batch) error {
 			for _, address := range some {
 				// Somebody may have taken it since the plan.
-				if err := email.Set(b, p.addresses[address].user, p.addresses[address].Address); err != nil && core.AsError(err).Code != core.CodeConflict {
+				if err := email.Set(b, p.addresses[address].user, p.addresses[address].Address); err != nil && engine.AsError(err).Code != engine.CodeConflict {
 					return err
 				}
 			}

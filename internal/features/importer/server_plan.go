@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
@@ -18,7 +18,7 @@ import (
 
 // targets are the server's records of the people and rooms that went into existing ones. The key is the
 // ID that they would have had otherwise.
-var targets = core.RecordType[core.ID]{
+var targets = engine.RecordType[engine.ID]{
 	Name: "import.target", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other},
 	Refs: lifecycle.Refs{"": lifecycle.Other},
 }
@@ -33,13 +33,13 @@ type planner struct {
 	usernames, roomNames map[string]bool         // that it has given away
 	addresses            map[string]givenAddress // that it has given to accounts
 	sidebar              *categories.Importer
-	silent               []core.ID                 // new rooms without messages
-	memberships          map[[2]core.ID]membership // by room and user; nil until importedMember needs them
-	guests               map[core.ID]bool          // the accounts of the export's guests
-	taken                map[core.ID]bool          // the destinations of the export's rooms
-	cleared              map[string][]core.ID      // by sourceID
-	closing              []core.ID                 // public rooms that must become private first
-	undoing              bool                      // it only finds what earlier imports have stored
+	silent               []engine.ID                 // new rooms without messages
+	memberships          map[[2]engine.ID]membership // by room and user; nil until importedMember needs them
+	guests               map[engine.ID]bool          // the accounts of the export's guests
+	taken                map[engine.ID]bool          // the destinations of the export's rooms
+	cleared              map[string][]engine.ID      // by sourceID
+	closing              []engine.ID                 // public rooms that must become private first
+	undoing              bool                        // it only finds what earlier imports have stored
 }
 
 // decide stores nothing.
@@ -50,7 +50,7 @@ func (s *Server) decide(ctx context.Context, in planRequest, undoing bool) (p *p
 	p = &planner{
 		Server: s, log: s.newLog(), newest: int64(in.Newest), messages: in.Messages,
 		usernames: map[string]bool{}, roomNames: map[string]bool{}, addresses: map[string]givenAddress{},
-		guests: map[core.ID]bool{}, taken: map[core.ID]bool{}, cleared: map[string][]core.ID{}, undoing: undoing,
+		guests: map[engine.ID]bool{}, taken: map[engine.ID]bool{}, cleared: map[string][]engine.ID{}, undoing: undoing,
 	}
 	p.stamp = s.Engine.Newest() // its changes of members must win over those of the import before
 	p.plan = plan{People: map[string]Account{}, Rooms: map[string]Room{}, Now: s.now(), MaxMessage: s.MaxMessage, MaxUpload: s.MaxUpload}
@@ -99,7 +99,7 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	// An inbox sorts an empty room by its first creation. All fields of this one lose to the later one.
 	for _, room := range p.silent {
 		if in.Oldest > 0 && in.Oldest <= p.plan.Now {
-			s.run.add(in.Oldest-1, core.KindRoomCreated, room, core.ID{}, &core.RoomCreated{Private: true})
+			s.run.add(in.Oldest-1, engine.KindRoomCreated, room, engine.ID{}, &engine.RoomCreated{Private: true})
 		}
 	}
 	p.Run = s.run.origin
@@ -108,14 +108,14 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 
 // ownID returns the ID that an import gives a person or room. Deletion is final, so after an undo it is derived
 // from the one before.
-func (p *planner) ownID(kind, key string) (core.ID, error) {
-	for id := core.DerivedID(kind, key); ; id = successorOf(id) {
-		if _, left, err := replaced.Get(p.Store, core.OfServer, id.String()); err != nil {
+func (p *planner) ownID(kind, key string) (engine.ID, error) {
+	for id := engine.DerivedID(kind, key); ; id = successorOf(id) {
+		if _, left, err := replaced.Get(p.Store, engine.OfServer, id.String()); err != nil {
 			return id, err
 		} else if left {
 			continue
 		}
-		if _, marked, err := undone.Get(p.Store, core.OfServer, id.String()); err != nil || !marked {
+		if _, marked, err := undone.Get(p.Store, engine.OfServer, id.String()); err != nil || !marked {
 			return id, err
 		}
 		// The node of the undo may have failed before it passed the deletion on.
@@ -127,25 +127,25 @@ func (p *planner) ownID(kind, key string) (core.ID, error) {
 	}
 }
 
-func successorOf(id core.ID) core.ID { return core.DerivedID("imported again", id.String()) }
+func successorOf(id engine.ID) engine.ID { return engine.DerivedID("imported again", id.String()) }
 
-func (p *planner) emit(kind core.Kind, room, user core.ID, payload any) {
+func (p *planner) emit(kind engine.Kind, room, user engine.ID, payload any) {
 	p.add(p.plan.Now, kind, room, user, payload)
 }
 
 func (p *planner) setOfServer(kind, key, value string) {
-	p.emit(core.KindRecordSet, core.ID{}, core.ID{}, &core.RecordSet{Type: kind, Key: key, Value: value})
+	p.emit(engine.KindRecordSet, engine.ID{}, engine.ID{}, &engine.RecordSet{Type: kind, Key: key, Value: value})
 }
 
-func (p *planner) setTarget(derived, target core.ID) {
+func (p *planner) setTarget(derived, target engine.ID) {
 	p.setOfServer(targets.Name, derived.String(), strconv.Quote(target.String()))
 }
 
 // targetOf returns where an earlier import has put a person or room, if it has.
-func (p *planner) targetOf(derived core.ID) (id core.ID, recorded bool, err error) {
-	id, recorded, err = targets.Get(p.Store, core.RecordOwner{}, derived.String())
+func (p *planner) targetOf(derived engine.ID) (id engine.ID, recorded bool, err error) {
+	id, recorded, err = targets.Get(p.Store, engine.RecordOwner{}, derived.String())
 	if recorded { // the undo of another export may have deleted it
-		if _, gone, err := undone.Get(p.Store, core.OfServer, id.String()); gone || err != nil {
+		if _, gone, err := undone.Get(p.Store, engine.OfServer, id.String()); gone || err != nil {
 			return derived, false, err
 		}
 	}
@@ -163,7 +163,7 @@ func (p *planner) placeRooms(list []record.Room) (err error) {
 	}
 	for i, r := range list {
 		room, err := p.room(r, destinations[i].own, destinations[i].id)
-		if err := core.FirstError(err, p.attachKey(r, room), p.endRepair(r.Key, &room)); err != nil {
+		if err := engine.FirstError(err, p.attachKey(r, room), p.endRepair(r.Key, &room)); err != nil {
 			return err
 		}
 		p.Rooms[r.Key] = room
@@ -171,7 +171,7 @@ func (p *planner) placeRooms(list []record.Room) (err error) {
 	return nil
 }
 
-func (p *planner) room(r record.Room, derived, id core.ID) (Room, error) {
+func (p *planner) room(r record.Room, derived, id engine.ID) (Room, error) {
 	exists, err := p.Store.RoomExists(id)
 	if err != nil {
 		return Room{}, err
@@ -196,7 +196,7 @@ func (p *planner) room(r record.Room, derived, id core.ID) (Room, error) {
 			r.Name, r.Title = "notes", "Notes"
 		}
 	}
-	if name := core.NormalName(r.Name); !exists && r.Access == record.Public && r.AppKey == "" && !p.roomNames[name] {
+	if name := engine.NormalName(r.Name); !exists && r.Access == record.Public && r.AppKey == "" && !p.roomNames[name] {
 		if public, err := p.publicRoom(name); err != nil {
 			return Room{}, err
 		} else if !public.IsZero() && !p.taken[public] {
@@ -222,7 +222,7 @@ func (p *planner) accountsOf(keys []string) (list []Account) {
 	return slices.CompactFunc(list, func(a, b Account) bool { return a.ID == b.ID })
 }
 
-func idsOf(accounts []Account) (ids []core.ID) {
+func idsOf(accounts []Account) (ids []engine.ID) {
 	for _, a := range accounts {
 		ids = append(ids, a.ID)
 	}
@@ -239,12 +239,12 @@ const (
 	noMessages   = "is a conversation without messages"
 )
 
-func (p *planner) directRoom(id core.ID, members []Account, empty bool) (Room, error) {
+func (p *planner) directRoom(id engine.ID, members []Account, empty bool) (Room, error) {
 	room := Room{ID: id, Private: true}
 	if exists, err := p.Store.RoomExists(id); err != nil || p.roomNames[id.String()] {
 		return room, err
 	} else if exists {
-		if _, err = p.Store.Room(id); errors.Is(err, core.ErrNotFound) {
+		if _, err = p.Store.Room(id); errors.Is(err, engine.ErrNotFound) {
 			room.Refusal = RoomDeleted
 		}
 		return room, ignoreNotFound(err)
@@ -252,32 +252,32 @@ func (p *planner) directRoom(id core.ID, members []Account, empty bool) (Room, e
 	if empty {
 		return Room{Refusal: noMessages}, nil
 	}
-	created := &core.RoomCreated{Private: true, Direct: true}
+	created := &engine.RoomCreated{Private: true, Direct: true}
 	for _, m := range members {
 		if !m.Deleted {
-			created.Members = append(created.Members, core.MemberRole{User: m.ID, Role: core.RoleMember})
+			created.Members = append(created.Members, engine.MemberRole{User: m.ID, Role: engine.RoleMember})
 		}
 	}
-	p.emit(core.KindRoomCreated, id, core.ID{}, created)
+	p.emit(engine.KindRoomCreated, id, engine.ID{}, created)
 	room.New, p.roomNames[id.String()] = true, true
 	return room, nil
 }
 
 // introduce lets the members of a direct room continue their conversation in app mode, as if the backend had opened it.
-func (p *planner) introduce(room core.ID) error {
-	set := &core.RecordSet{Type: core.Introductions.Name, Value: "true"}
+func (p *planner) introduce(room engine.ID) error {
+	set := &engine.RecordSet{Type: engine.Introductions.Name, Value: "true"}
 	decided, err := p.Store.EverSet(room, set)
 	if err != nil || decided {
 		return err
 	}
-	p.emit(core.KindRecordSet, room, core.ID{}, set)
+	p.emit(engine.KindRecordSet, room, engine.ID{}, set)
 	return nil
 }
 
 // publicRoom returns the public room with a name; zero if there is none.
-func (p *planner) publicRoom(name string) (core.ID, error) {
-	if core.CheckRoomName(name) != nil {
-		return core.ID{}, nil
+func (p *planner) publicRoom(name string) (engine.ID, error) {
+	if engine.CheckRoomName(name) != nil {
+		return engine.ID{}, nil
 	}
 	ids, err := p.Store.RoomsNamed(name)
 	for _, id := range ids {
@@ -285,13 +285,13 @@ func (p *planner) publicRoom(name string) (core.ID, error) {
 			return id, err
 		}
 	}
-	return core.ID{}, ignoreNotFound(err)
+	return engine.ID{}, ignoreNotFound(err)
 }
 
-func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account) (Room, error) {
+func (p *planner) existingRoom(id, own engine.ID, r record.Room, members []Account) (Room, error) {
 	here, err := p.Store.Room(id)
 	room := Room{ID: id, Key: r.AppKey, From: r.Name, Name: here.Name, Private: here.Private, Merged: id != own, own: own, partial: r.Partial}
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		room.Refusal = RoomDeleted
 		return room, nil
 	}
@@ -333,22 +333,22 @@ func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account
 	return room, err
 }
 
-func (p *planner) newRoom(id core.ID, r record.Room, members []Account) (room Room, err error) {
+func (p *planner) newRoom(id engine.ID, r record.Room, members []Account) (room Room, err error) {
 	room = Room{ID: id, Key: r.AppKey, From: r.Name, Private: r.Access != record.Public, New: true}
 	if r.AppKey != "" {
 		room.Name, room.KeyIsName, err = p.nameOfKeyed(r.AppKey, id)
 	} else {
 		room.Name, err = freeName(cmp.Or(slug(r.Name), slug(r.Title), "room"), id, p.roomNames, func(name string) (bool, error) {
 			ids, err := p.Store.RoomsNamed(name)
-			return len(ids) == 0 && core.CheckRoomName(name) == nil, ignoreNotFound(err)
+			return len(ids) == 0 && engine.CheckRoomName(name) == nil, ignoreNotFound(err)
 		})
 	}
-	p.emit(core.KindRoomCreated, id, core.ID{}, &core.RoomCreated{Name: room.Name, Topic: oneLine(r.Topic, maxTopic), Private: room.Private})
+	p.emit(engine.KindRoomCreated, id, engine.ID{}, &engine.RoomCreated{Name: room.Name, Topic: oneLine(r.Topic, maxTopic), Private: room.Private})
 	if title := oneLine(cmp.Or(r.Title, r.Name), maxTitle); title != "" && title != room.Name {
-		p.emit(core.KindRoomDetails, id, core.ID{}, &core.RoomDetails{Title: &title})
+		p.emit(engine.KindRoomDetails, id, engine.ID{}, &engine.RoomDetails{Title: &title})
 	}
 	if r.Archived {
-		p.emit(core.KindRoomArchived, id, core.ID{}, &core.RoomArchived{Archived: true})
+		p.emit(engine.KindRoomArchived, id, engine.ID{}, &engine.RoomArchived{Archived: true})
 	}
 	if room.Private {
 		p.setDate(membersAsOf, id, "")
@@ -358,7 +358,7 @@ func (p *planner) newRoom(id core.ID, r record.Room, members []Account) (room Ro
 	if category := oneLine(r.Category, maxTitle); category != "" {
 		records := p.sidebar.Place(id, category)
 		for _, set := range records {
-			p.emit(core.KindRecordSet, core.ID{}, core.ID{}, set)
+			p.emit(engine.KindRecordSet, engine.ID{}, engine.ID{}, set)
 		}
 		room.Unsorted = records == nil
 	}
@@ -369,7 +369,7 @@ func (p *planner) newRoom(id core.ID, r record.Room, members []Account) (room Ro
 
 // freeName returns a name that is free and not given yet, and adds it to those. It is the wanted one, or
 // has a suffix from an ID, which no other name has to be counted for.
-func freeName(wanted string, id core.ID, given map[string]bool, free func(string) (bool, error)) (string, error) {
+func freeName(wanted string, id engine.ID, given map[string]bool, free func(string) (bool, error)) (string, error) {
 	for n := 1; n <= len(id); n++ {
 		name := wanted
 		if n > 1 {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/invites"
@@ -24,34 +24,34 @@ import (
 var (
 	// cleared are the server's records of the rooms in which an undo has found history, until an import uses them
 	// again. The key is that of clearedKey.
-	cleared = core.RecordType[bool]{Name: "import.cleared", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other, lifecycle.Other}}
+	cleared = engine.RecordType[bool]{Name: "import.cleared", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other, lifecycle.Other}}
 	// replaced are the server's records of the rooms that an import has created, and another has replaced, by ID.
-	replaced = core.RecordType[bool]{Name: "import.replaced", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
+	replaced = engine.RecordType[bool]{Name: "import.replaced", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
 )
 
-func sourceID(key string) string { return core.DerivedID("imported room", key).String() }
+func sourceID(key string) string { return engine.DerivedID("imported room", key).String() }
 
-func clearedKey(key string, room core.ID) string { return sourceID(key) + "/" + room.String() }
+func clearedKey(key string, room engine.ID) string { return sourceID(key) + "/" + room.String() }
 
 func (p *planner) readCleared() error {
-	list, err := cleared.List(p.Store, core.OfServer)
+	list, err := cleared.List(p.Store, engine.OfServer)
 	for _, r := range list {
 		source, room, _ := strings.Cut(r.Key, "/")
-		if id, bad := core.ParseID(room); bad == nil {
+		if id, bad := engine.ParseID(room); bad == nil {
 			p.cleared[source] = append(p.cleared[source], id)
 		}
 	}
 	return err
 }
 
-func (p *planner) isCleared(key string, room core.ID) bool {
+func (p *planner) isCleared(key string, room engine.ID) bool {
 	return slices.Contains(p.cleared[sourceID(key)], room)
 }
 
 // destination is where the history of a room goes.
 type destination struct {
-	own core.ID // the room that an import creates for it
-	id  core.ID // that, or an existing one
+	own engine.ID // the room that an import creates for it
+	id  engine.ID // that, or an existing one
 }
 
 // destinationOf returns where earlier imports have put a room, unless that must be replaced.
@@ -87,7 +87,7 @@ func (p *planner) isUsable(d destination, r record.Room) (bool, error) {
 		return true, err
 	}
 	hasGroups, err1 := groups.Attached(p.Engine.Store(), d.id)
-	merged, err2 := targets.List(p.Store, core.OfServer)
+	merged, err2 := targets.List(p.Store, engine.OfServer)
 	invited, err3 := invites.Pending(p.Engine, d.id)
 	shared := false
 	for _, target := range merged {
@@ -117,12 +117,12 @@ func (p *planner) endRepair(key string, room *Room) error {
 }
 
 // closeRooms makes the rooms private that a plan closes. The plan is then outdated: anybody could join until now.
-func (s *Server) closeRooms(ctx context.Context, rooms []core.ID) error {
+func (s *Server) closeRooms(ctx context.Context, rooms []engine.ID) error {
 	l := s.newLog()
 	l.stamp = s.Engine.Newest()
 	for _, id := range rooms {
-		l.add(s.now(), core.KindRecordSet, id, core.ID{}, &core.RecordSet{Type: membersAsOf.Name})
-		l.add(s.now(), core.KindRoomUpdated, id, core.ID{}, &core.RoomUpdated{Private: new(true)})
+		l.add(s.now(), engine.KindRecordSet, id, engine.ID{}, &engine.RecordSet{Type: membersAsOf.Name})
+		l.add(s.now(), engine.KindRoomUpdated, id, engine.ID{}, &engine.RoomUpdated{Private: new(true)})
 	}
 	if err := s.write(&l, writeEvents); err != nil {
 		return err
@@ -145,7 +145,7 @@ func (w *batchWriter) moveFromFormer(m *message) error {
 		for nonce, old := range then {
 			if isPartOf(nonce, m.Ref.Nonce) && !old.Deleted && old.ID.Origin().Imported() {
 				old.Deleted, w.changed[room], w.stamp = true, true, max(w.stamp, w.newest)
-				w.add(m.Ref.At, core.KindDeleted, room, core.ID{}, &core.Deleted{Message: old.ID})
+				w.add(m.Ref.At, engine.KindDeleted, room, engine.ID{}, &engine.Deleted{Message: old.ID})
 			}
 		}
 	}

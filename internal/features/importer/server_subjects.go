@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -24,12 +24,12 @@ const hasSubject = "belongs to a subject of your tokens, who could never sign in
 const misreadNull = `\N`
 
 func (p *planner) subjectAccount(person record.Person) (a Account, err error) {
-	if err := core.CheckText("sub", person.Subject, 1, core.MaxSubject); err != nil {
+	if err := engine.CheckText("sub", person.Subject, 1, engine.MaxSubject); err != nil {
 		return a, fmt.Errorf("%s: %w", person.Place, err)
 	}
-	id := core.UserOfSubject(person.Subject)
+	id := engine.UserOfSubject(person.Subject)
 	here, err := p.Engine.LoadAccount(id)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		a, err = p.newAccount(id, person)
 	} else if a = (Account{ID: id, Username: here.Username, Deleted: here.Deleted}); err == nil && !a.Deleted {
 		err = p.describeAccount(&a, here, person)
@@ -38,22 +38,22 @@ func (p *planner) subjectAccount(person record.Person) (a Account, err error) {
 		return a, err
 	}
 	if here.Subject == "" {
-		err = p.setJSON(core.ID{}, id, core.AccountSubjects.Name, "", core.AccountSubject{Sub: person.Subject})
+		err = p.setJSON(engine.ID{}, id, engine.AccountSubjects.Name, "", engine.AccountSubject{Sub: person.Subject})
 	}
-	p.guests[id] = here.Role == core.RoleGuest
+	p.guests[id] = here.Role == engine.RoleGuest
 	return a, errors.Join(err, p.deactivate(&a, person))
 }
 
 // describeAccount gives an account the names that its token lacked. After an undo it replaces them, and enables
 // an account that the undone import had disabled.
-func (p *planner) describeAccount(a *Account, here core.Account, person record.Person) error {
+func (p *planner) describeAccount(a *Account, here engine.Account, person record.Person) error {
 	correct, _, err1 := spared.GetOf(p.Store, a.ID, "")
 	disabled, _, err2 := deactivated.GetOf(p.Store, a.ID, "")
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
-	var names core.UserUpdated
-	if unnamed := here.Username == core.UsernameOf(person.Subject) || core.HasNeutralName(here.User); person.Username != "" && (unnamed || correct) {
+	var names engine.UserUpdated
+	if unnamed := here.Username == engine.UsernameOf(person.Subject) || engine.HasNeutralName(here.User); person.Username != "" && (unnamed || correct) {
 		if err := p.nameAccount(a, person); err != nil {
 			return err
 		}
@@ -64,24 +64,24 @@ func (p *planner) describeAccount(a *Account, here core.Account, person record.P
 	if name := displayName(person); name != "" && name != here.DisplayName && (here.DisplayName == "" || here.DisplayName == misreadNull || correct) {
 		names.DisplayName = &name
 	}
-	if names != (core.UserUpdated{}) {
-		p.emit(core.KindUserUpdated, core.ID{}, a.ID, &names)
+	if names != (engine.UserUpdated{}) {
+		p.emit(engine.KindUserUpdated, engine.ID{}, a.ID, &names)
 	}
-	if correct && disabled && !person.Disabled && !here.Suspended && here.Role != core.RoleGuest {
-		p.emit(core.KindAccountSet, core.ID{}, a.ID, &core.AccountSet{Disabled: new(false)})
-		p.emit(core.KindRecordSet, core.ID{}, a.ID, &core.RecordSet{Type: deactivated.Name})
+	if correct && disabled && !person.Disabled && !here.Suspended && here.Role != engine.RoleGuest {
+		p.emit(engine.KindAccountSet, engine.ID{}, a.ID, &engine.AccountSet{Disabled: new(false)})
+		p.emit(engine.KindRecordSet, engine.ID{}, a.ID, &engine.RecordSet{Type: deactivated.Name})
 	} else if disabled && here.Disabled && !person.Disabled {
 		a.Inactive = StaysDisabled
 	}
 	if correct {
-		p.emit(core.KindRecordSet, core.ID{}, a.ID, &core.RecordSet{Type: spared.Name})
+		p.emit(engine.KindRecordSet, engine.ID{}, a.ID, &engine.RecordSet{Type: spared.Name})
 	}
 	return nil
 }
 
-func (p *planner) setJSON(room, user core.ID, kind, key string, value any) error {
+func (p *planner) setJSON(room, user engine.ID, kind, key string, value any) error {
 	text, err := json.Marshal(value)
-	p.emit(core.KindRecordSet, room, user, &core.RecordSet{Type: kind, Key: key, Value: string(text)})
+	p.emit(engine.KindRecordSet, room, user, &engine.RecordSet{Type: kind, Key: key, Value: string(text)})
 	return err
 }
 
@@ -90,7 +90,7 @@ func (u *undo) spareSubjects() error {
 	for _, key := range slices.Sorted(maps.Keys(u.plan.People)) {
 		if a := u.plan.People[key]; a.ofSubject && !a.New && !a.Deleted {
 			u.result.count("account", hasSubject, a.Username)
-			u.emit(core.KindRecordSet, core.ID{}, a.ID, &core.RecordSet{Type: spared.Name, Value: "true"})
+			u.emit(engine.KindRecordSet, engine.ID{}, a.ID, &engine.RecordSet{Type: spared.Name, Value: "true"})
 		}
 	}
 	return u.write(&u.log, writeEvents)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
@@ -18,7 +18,7 @@ import (
 var undone = accounts.ImportUndone
 
 // spared is the record of an account that an undo has kept. The next import may give its person another.
-var spared = core.RecordType[bool]{Name: "import.spared", Owner: lifecycle.User}
+var spared = engine.RecordType[bool]{Name: "import.spared", Owner: lifecycle.User}
 
 // undo is the undo that began last. The package comment has its rules.
 type undo struct {
@@ -27,22 +27,22 @@ type undo struct {
 	dryRun bool
 	plan   plan
 	newest int64 // of the export
-	export core.ID
+	export engine.ID
 	result Undone
 
-	listed  map[core.ID][]core.ID // by room: the first post of each message of the export
-	further map[core.ID][]core.ID // by that post: the other parts, and files that came later
-	rooms   map[core.ID]*remains
-	needed  map[core.ID]string // by account: why it stays
+	listed  map[engine.ID][]engine.ID // by room: the first post of each message of the export
+	further map[engine.ID][]engine.ID // by that post: the other parts, and files that came later
+	rooms   map[engine.ID]*remains
+	needed  map[engine.ID]string // by account: why it stays
 
-	ofOthers map[core.ID]bool // the people and rooms of other exports
+	ofOthers map[engine.ID]bool // the people and rooms of other exports
 }
 
 // remains is what stays in a room.
 type remains struct {
-	core.Room
-	last    core.ID          // its newest message at the survey
-	authors map[core.ID]bool // empty: no message stays
+	engine.Room
+	last    engine.ID          // its newest message at the survey
+	authors map[engine.ID]bool // empty: no message stays
 	held    bool
 	shared  bool // it has messages of another export
 	foreign bool // the export does not have it
@@ -64,8 +64,8 @@ func (s *Server) beginUndo(ctx context.Context, in planRequest) (plan, error) {
 	}
 	u := &undo{
 		Server: s, log: s.newLog(), dryRun: in.DryRun, plan: p.plan, newest: p.newest, result: Undone{Removed: map[string]int{}},
-		listed: map[core.ID][]core.ID{}, further: map[core.ID][]core.ID{}, rooms: map[core.ID]*remains{}, needed: map[core.ID]string{},
-		export: exportID(in), ofOthers: map[core.ID]bool{},
+		listed: map[engine.ID][]engine.ID{}, further: map[engine.ID][]engine.ID{}, rooms: map[engine.ID]*remains{}, needed: map[engine.ID]string{},
+		export: exportID(in), ofOthers: map[engine.ID]bool{},
 	}
 	if s.undo = u; !in.DryRun {
 		s.run = nil
@@ -100,17 +100,19 @@ func (u *undo) refresh(ctx context.Context) error {
 	return u.catchUp(ctx)
 }
 
-func (u *undo) emit(kind core.Kind, room, user core.ID, payload any) {
+func (u *undo) emit(kind engine.Kind, room, user engine.ID, payload any) {
 	if !u.dryRun {
 		u.stamp = max(u.stamp, u.Engine.Newest())
 		u.add(u.now(), kind, room, user, payload)
 	}
 }
 
-func (u *undo) set(room core.ID, p *core.RecordSet) { u.emit(core.KindRecordSet, room, core.ID{}, p) }
+func (u *undo) set(room engine.ID, p *engine.RecordSet) {
+	u.emit(engine.KindRecordSet, room, engine.ID{}, p)
+}
 
-func (u *undo) markUndone(id core.ID) {
-	u.set(core.ID{}, &core.RecordSet{Type: undone.Name, Key: id.String(), Value: "true"})
+func (u *undo) markUndone(id engine.ID) {
+	u.set(engine.ID{}, &engine.RecordSet{Type: undone.Name, Key: id.String(), Value: "true"})
 }
 
 // commit stores the collected events, all or none.
@@ -124,13 +126,13 @@ func (u *undo) find(_ context.Context, in undoRequest) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		var posts []core.ID
+		var posts []engine.ID
 		for nonce, stored := range now {
 			if isPartOf(nonce, m.Ref.Nonce) && !stored.Deleted && stored.ID.Origin().Imported() {
 				posts = append(posts, stored.ID)
 			}
 		}
-		if slices.SortFunc(posts, core.ID.Compare); len(posts) > 0 {
+		if slices.SortFunc(posts, engine.ID.Compare); len(posts) > 0 {
 			u.listed[m.Room] = append(u.listed[m.Room], posts[0])
 		}
 		if len(posts) > 1 {
@@ -140,8 +142,8 @@ func (u *undo) find(_ context.Context, in undoRequest) (bool, error) {
 	return true, nil
 }
 
-func (s *Server) isHeld(room core.ID) (bool, error) {
-	_, held, err := erasure.Holds.Get(s.Store, core.OfServer, room.String())
+func (s *Server) isHeld(room engine.ID) (bool, error) {
+	_, held, err := erasure.Holds.Get(s.Store, engine.OfServer, room.String())
 	return held, err
 }
 
@@ -152,10 +154,10 @@ func (u *undo) clear(ctx context.Context, in undoRequest) (bool, error) {
 	if _, err := u.Store.Room(id); err != nil || u.rooms[id] != nil {
 		return true, ignoreNotFound(err)
 	}
-	slices.SortFunc(u.listed[id], func(a, b core.ID) int { return b.Compare(a) }) // replies before their roots
+	slices.SortFunc(u.listed[id], func(a, b engine.ID) int { return b.Compare(a) }) // replies before their roots
 	listed := slices.Compact(u.listed[id])
 	delete(u.listed, id)
-	stays := map[core.ID]string{}
+	stays := map[engine.ID]string{}
 	if err := u.judge(id, listed, stays); err != nil {
 		return false, err
 	}
@@ -180,10 +182,12 @@ func (u *undo) clear(ctx context.Context, in undoRequest) (bool, error) {
 	return true, err
 }
 
-func (u *undo) postsOf(first core.ID) []core.ID { return append([]core.ID{first}, u.further[first]...) }
+func (u *undo) postsOf(first engine.ID) []engine.ID {
+	return append([]engine.ID{first}, u.further[first]...)
+}
 
 // judge adds the posts of some messages to stays, with the reason why they stay; "" for those that go.
-func (u *undo) judge(room core.ID, messages []core.ID, stays map[core.ID]string) error {
+func (u *undo) judge(room engine.ID, messages []engine.ID, stays map[engine.ID]string) error {
 	held, err := u.isHeld(room)
 	for i := 0; err == nil && i < len(messages); i++ {
 		why, posts := inHeldRoom, u.postsOf(messages[i])
@@ -197,14 +201,14 @@ func (u *undo) judge(room core.ID, messages []core.ID, stays map[core.ID]string)
 	return err
 }
 
-func (u *undo) whyPostsStay(room core.ID, posts []core.ID, stays map[core.ID]string) (why string, _ error) {
+func (u *undo) whyPostsStay(room engine.ID, posts []engine.ID, stays map[engine.ID]string) (why string, _ error) {
 	for _, id := range posts {
-		m, err := u.Store.Message(room, id, core.ID{})
+		m, err := u.Store.Message(room, id, engine.ID{})
 		if editedHere(&m) {
 			return "was edited here", nil
 		}
 		if m.Thread != nil {
-			err = u.Engine.Store().LiveReplies(room, id, func(reply core.Reply) bool {
+			err = u.Engine.Store().LiveReplies(room, id, func(reply engine.Reply) bool {
 				if reason, listed := stays[reply.ID]; !listed || reason != "" {
 					why = "has replies that stay"
 				}
@@ -219,14 +223,14 @@ func (u *undo) whyPostsStay(room core.ID, posts []core.ID, stays map[core.ID]str
 }
 
 // removeMessages judges messages once more, because the room is in use, and deletes those that go.
-func (u *undo) removeMessages(ctx context.Context, room core.ID, messages []core.ID, stays map[core.ID]string) error {
+func (u *undo) removeMessages(ctx context.Context, room engine.ID, messages []engine.ID, stays map[engine.ID]string) error {
 	if err := errors.Join(u.refresh(ctx), u.judge(room, messages, stays)); err != nil {
 		return err
 	}
 	for _, first := range messages {
 		for _, id := range u.postsOf(first) {
 			if stays[id] == "" {
-				u.emit(core.KindDeleted, room, core.ID{}, &core.Deleted{Message: id})
+				u.emit(engine.KindDeleted, room, engine.ID{}, &engine.Deleted{Message: id})
 			}
 		}
 	}
@@ -234,17 +238,17 @@ func (u *undo) removeMessages(ctx context.Context, room core.ID, messages []core
 }
 
 // survey reads what stays in a room, apart from the posts that judge has let go.
-func (u *undo) survey(ctx context.Context, room core.ID, stays map[core.ID]string) (*remains, error) {
+func (u *undo) survey(ctx context.Context, room engine.ID, stays map[engine.ID]string) (*remains, error) {
 	view, err1 := u.Store.Room(room)
 	last, err2 := u.Store.Last(room)
 	held, err3 := u.isHeld(room)
 	if err := errors.Join(ignoreNotFound(err1), err2, err3); err != nil {
 		return nil, err
 	}
-	r := &remains{Room: view, last: last, held: held, authors: map[core.ID]bool{}}
+	r := &remains{Room: view, last: last, held: held, authors: map[engine.ID]bool{}}
 	r.ID, u.rooms[room] = room, r
-	for span := (core.Range{Limit: core.MaxPage}); ctx.Err() == nil; {
-		page, err := u.Store.History(room, span, core.ID{})
+	for span := (engine.Range{Limit: engine.MaxPage}); ctx.Err() == nil; {
+		page, err := u.Store.History(room, span, engine.ID{})
 		for _, m := range page.Items {
 			if why, listed := stays[m.ID]; held || !m.Deleted && (!listed || why != "") {
 				r.authors[m.User], r.shared = true, r.shared || !listed && m.ID.Origin().Imported()
@@ -281,19 +285,19 @@ func (u *undo) removeRoom(ctx context.Context, r *remains, partial bool) error {
 	}
 	why, err1 := u.whyRoomStays(r)
 	sidebar, err2 := categories.NewImporter(u.Store)
-	asOf, dated, err3 := membersAsOf.Get(u.Store, core.OfRoom(r.ID), "")
+	asOf, dated, err3 := membersAsOf.Get(u.Store, engine.OfRoom(r.ID), "")
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
 	if u.result.count("room", why, r.Name); why == "" {
 		for _, p := range sidebar.Remove(r.ID) {
-			u.set(core.ID{}, p)
+			u.set(engine.ID{}, p)
 		}
 		u.markUndone(r.ID)
-		u.emit(core.KindRoomDeleted, r.ID, core.ID{}, &core.RoomDeleted{})
+		u.emit(engine.KindRoomDeleted, r.ID, engine.ID{}, &engine.RoomDeleted{})
 		r.gone = true
 	} else if dated && (asOf <= u.newest || partial) && !r.held && !r.shared {
-		u.set(r.ID, &core.RecordSet{Type: membersAsOf.Name, Value: fmt.Sprint(membersUndone)})
+		u.set(r.ID, &engine.RecordSet{Type: membersAsOf.Name, Value: fmt.Sprint(membersUndone)})
 	}
 	return u.commit()
 }
@@ -303,16 +307,16 @@ func (u *undo) release(key string, planned Room) {
 	r := u.rooms[planned.ID]
 	stays := r != nil && !r.gone && !r.held
 	if stays || planned.Refusal == RoomDeleted {
-		u.set(core.ID{}, &core.RecordSet{Type: cleared.Name, Key: clearedKey(key, planned.ID), Value: "true"})
+		u.set(engine.ID{}, &engine.RecordSet{Type: cleared.Name, Key: clearedKey(key, planned.ID), Value: "true"})
 	}
 	if !stays {
 		return
 	}
 	if !r.shared && !r.Private {
-		u.set(r.ID, &core.RecordSet{Type: guestsAsOf.Name, Key: planned.own.String()})
+		u.set(r.ID, &engine.RecordSet{Type: guestsAsOf.Name, Key: planned.own.String()})
 	}
-	if u.set(r.ID, &core.RecordSet{Type: core.RecordImported, Value: "true"}); planned.Merged && !r.shared {
-		u.set(core.ID{}, &core.RecordSet{Type: targets.Name, Key: planned.own.String()})
+	if u.set(r.ID, &engine.RecordSet{Type: engine.RecordImported, Value: "true"}); planned.Merged && !r.shared {
+		u.set(engine.ID{}, &engine.RecordSet{Type: targets.Name, Key: planned.own.String()})
 	}
 }
 
@@ -344,7 +348,7 @@ func (u *undo) end(ctx context.Context, in undoRequest) (Undone, error) {
 		return Undone{}, err
 	}
 	for _, key := range ended {
-		u.set(core.ID{}, &core.RecordSet{Type: manifests.Name, Key: key})
+		u.set(engine.ID{}, &engine.RecordSet{Type: manifests.Name, Key: key})
 	}
 	if u.Server.undo = nil; u.dryRun {
 		return u.result, nil
@@ -352,7 +356,7 @@ func (u *undo) end(ctx context.Context, in undoRequest) (Undone, error) {
 	if err := u.commit(); err != nil {
 		return Undone{}, err
 	}
-	if _, err := u.Engine.Audit(core.WithAudit(ctx, &core.AuditEntry{Action: "undo_import"})); err != nil {
+	if _, err := u.Engine.Audit(engine.WithAudit(ctx, &engine.AuditEntry{Action: "undo_import"})); err != nil {
 		return Undone{}, err
 	}
 	return u.result, u.share(ctx)

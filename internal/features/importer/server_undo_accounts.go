@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
 
@@ -17,16 +17,16 @@ const undoAccounts = 20
 // surveyOthers reads all rooms that the export does not have, also deleted ones on hold: no index lists the
 // messages of an account.
 func (u *undo) surveyOthers(ctx context.Context) error {
-	held, err := erasure.Holds.List(u.Store, core.OfServer)
-	var all, page []core.ID
-	for after := (core.ID{}); err == nil; after = page[len(page)-1] {
-		if page, err = u.Store.Rooms(after, core.MaxPage); len(page) == 0 {
+	held, err := erasure.Holds.List(u.Store, engine.OfServer)
+	var all, page []engine.ID
+	for after := (engine.ID{}); err == nil; after = page[len(page)-1] {
+		if page, err = u.Store.Rooms(after, engine.MaxPage); len(page) == 0 {
 			break
 		}
 		all = append(all, page...)
 	}
 	for _, hold := range held {
-		if id, bad := core.ParseID(hold.Key); bad == nil {
+		if id, bad := engine.ParseID(hold.Key); bad == nil {
 			all = append(all, id)
 		}
 	}
@@ -41,13 +41,13 @@ func (u *undo) surveyOthers(ctx context.Context) error {
 }
 
 type storedReaction struct {
-	core.MessageRef
+	engine.MessageRef
 	emoji string
 }
 
 // removeAccounts deletes the accounts that imports have created for the export's people, unless they stay.
 func (u *undo) removeAccounts(ctx context.Context) error {
-	created := map[core.ID][]storedReaction{} // with their reactions to messages that stay
+	created := map[engine.ID][]storedReaction{} // with their reactions to messages that stay
 	for _, a := range u.plan.People {
 		if !a.New && !a.Deleted && a.ID == a.own && !a.ofSubject {
 			created[a.ID] = nil
@@ -67,7 +67,7 @@ func (u *undo) removeAccounts(ctx context.Context) error {
 			return err
 		}
 	}
-	for some := range slices.Chunk(slices.SortedFunc(maps.Keys(created), core.ID.Compare), undoAccounts) {
+	for some := range slices.Chunk(slices.SortedFunc(maps.Keys(created), engine.ID.Compare), undoAccounts) {
 		err := u.refresh(ctx)
 		for i := 0; err == nil && i < len(some); i++ {
 			err = u.removeAccount(ctx, some[i], created[some[i]])
@@ -83,14 +83,14 @@ func (u *undo) removeAccounts(ctx context.Context) error {
 }
 
 // noteUses notes the authors that a room needs, and adds the reactions in it to created.
-func (u *undo) noteUses(ctx context.Context, r *remains, created map[core.ID][]storedReaction) (failed error) {
+func (u *undo) noteUses(ctx context.Context, r *remains, created map[engine.ID][]storedReaction) (failed error) {
 	if len(r.authors) == 0 {
 		return nil
 	}
 	for author := range r.authors {
 		u.needed[author] = hasMessages
 	}
-	err := u.Store.EachReaction(ctx, r.ID, core.ID{}, func(of core.MessageRef, user core.ID, emoji string) {
+	err := u.Store.EachReaction(ctx, r.ID, engine.ID{}, func(of engine.MessageRef, user engine.ID, emoji string) {
 		if list, ok := created[user]; ok && r.held {
 			u.needed[user] = cmp.Or(u.needed[user], inHeldRoom)
 		} else if ok {
@@ -104,12 +104,12 @@ func (u *undo) noteUses(ctx context.Context, r *remains, created map[core.ID][]s
 }
 
 // whyAccountStays also returns the account's rooms.
-func (u *undo) whyAccountStays(ctx context.Context, a core.Account) (why string, in []*remains, err error) {
+func (u *undo) whyAccountStays(ctx context.Context, a engine.Account) (why string, in []*remains, err error) {
 	if a.Password || a.LastSignIn != 0 || a.Admin() {
 		return "is in use", nil, nil
 	}
 	why = u.needed[a.ID]
-	err = u.Engine.EachRoomOf(ctx, a.ID, func(m core.Membership) (err error) {
+	err = u.Engine.EachRoomOf(ctx, a.ID, func(m engine.Membership) (err error) {
 		r := u.rooms[m.Room]
 		if r == nil { // it is new
 			r, err = u.survey(ctx, m.Room, nil)
@@ -135,7 +135,7 @@ func (u *undo) whyAccountStays(ctx context.Context, a core.Account) (why string,
 
 // removeAccount deletes an account with its direct rooms, which are empty. Those of accounts that stay must
 // remain: the same people could never have another.
-func (u *undo) removeAccount(ctx context.Context, id core.ID, reactions []storedReaction) error {
+func (u *undo) removeAccount(ctx context.Context, id engine.ID, reactions []storedReaction) error {
 	a, err := u.Store.Account(id)
 	if err != nil {
 		return err
@@ -146,20 +146,20 @@ func (u *undo) removeAccount(ctx context.Context, id core.ID, reactions []stored
 	}
 	why, in, err := u.whyAccountStays(ctx, a)
 	if u.result.count("account", why, a.Username); why != "" || err != nil {
-		u.emit(core.KindRecordSet, core.ID{}, id, &core.RecordSet{Type: spared.Name, Value: "true"})
+		u.emit(engine.KindRecordSet, engine.ID{}, id, &engine.RecordSet{Type: spared.Name, Value: "true"})
 		return err
 	}
 	u.markUndone(id)
-	u.emit(core.KindAccountSet, core.ID{}, id, &core.AccountSet{Deleted: true})
+	u.emit(engine.KindAccountSet, engine.ID{}, id, &engine.AccountSet{Deleted: true})
 	for _, r := range reactions { // the next import adds them for the new account
-		u.emit(core.KindReacted, r.Room, id, &core.Reacted{Message: r.Message, Emoji: r.emoji, Remove: true})
+		u.emit(engine.KindReacted, r.Room, id, &engine.Reacted{Message: r.Message, Emoji: r.emoji, Remove: true})
 	}
 	for _, r := range in {
 		if r.gone = r.Direct; r.gone {
-			u.emit(core.KindRoomDeleted, r.ID, core.ID{}, &core.RoomDeleted{})
+			u.emit(engine.KindRoomDeleted, r.ID, engine.ID{}, &engine.RoomDeleted{})
 			u.result.count("room", "", "")
 		} else {
-			u.emit(core.KindMemberSet, r.ID, id, &core.MemberSet{Role: core.RoleNone})
+			u.emit(engine.KindMemberSet, r.ID, id, &engine.MemberSet{Role: engine.RoleNone})
 		}
 	}
 	return nil
@@ -186,15 +186,15 @@ func (u *undo) removeMappings() error {
 			switch err := errors.Join(err1, err2); {
 			case err != nil:
 				return err
-			case role == core.RoleNone:
+			case role == engine.RoleNone:
 			case r.held:
 				why = inHeldRoom
 			case !r.Direct && !r.shared && !(u.ofOthers[a.own] && u.ofOthers[r.ID]) && !r.authors[a.ID] && version.Origin().Imported():
-				u.emit(core.KindMemberSet, r.ID, a.ID, &core.MemberSet{Role: core.RoleNone})
+				u.emit(engine.KindMemberSet, r.ID, a.ID, &engine.MemberSet{Role: engine.RoleNone})
 			}
 		}
 		if u.result.count("mapping", why, a.Username); why == "" {
-			u.set(core.ID{}, &core.RecordSet{Type: targets.Name, Key: a.own.String()})
+			u.set(engine.ID{}, &engine.RecordSet{Type: targets.Name, Key: a.own.String()})
 		}
 	}
 	return nil

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
@@ -21,24 +21,24 @@ func TestUndoneMessagesFillNoPages(t *testing.T) {
 	s.takeBack(c)
 	wantRows := func(want int) {
 		t.Helper()
-		for _, span := range []core.Range{{}, {After: core.MakeID(1, 0)}, {Around: list[500].ID}} {
+		for _, span := range []engine.Range{{}, {After: engine.MakeID(1, 0)}, {Around: list[500].ID}} {
 			span.Collapsed = true
 			if page := must(s.Engine.History(s.user("ann"), id, span)); len(page.Items) != want || page.Prev != nil || page.Next != nil {
 				t.Errorf("%+v has %d rows between %v and %v, want only %d", span, len(page.Items), page.Prev, page.Next, want)
 			}
 		}
-		if page := must(s.store.NewestCollapsed(id, 0, core.ID{})); strings.Count(string(page.JSON), `"room"`) != want || page.Prev != nil {
+		if page := must(s.store.NewestCollapsed(id, 0, engine.ID{})); strings.Count(string(page.JSON), `"room"`) != want || page.Prev != nil {
 			t.Errorf("the newest page is %s", page.JSON)
 		}
 	}
 	wantRows(2)
-	if thread := must(s.store.Replies(id, list[0].ID, core.Range{}, core.ID{})); len(thread.Items) != 1 {
+	if thread := must(s.store.Replies(id, list[0].ID, engine.Range{}, engine.ID{})); len(thread.Items) != 1 {
 		t.Errorf("the thread has %d rows", len(thread.Items))
 	}
 
 	// Another node has taken a reply during the undo. Only its root leads to it.
 	late := log{origin: 7}
-	late.add(s.now(), core.KindPosted, id, s.user("ann").User, &core.Posted{Body: "late", ReplyTo: list[1].ID, ThreadOnly: true})
+	late.add(s.now(), engine.KindPosted, id, s.user("ann").User, &engine.Posted{Body: "late", ReplyTo: list[1].ID, ThreadOnly: true})
 	s.check(s.Server.write(&late, 1))
 	wantRows(3)
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
@@ -63,26 +63,26 @@ func wantUndone(t *testing.T, u Undone, want string) {
 // describe returns what people can see of the chat, without IDs.
 func (s *site) describe() string {
 	var all []string
-	names := map[core.ID]string{}
-	for _, id := range must(s.store.Users(core.ID{}, 100)) {
+	names := map[engine.ID]string{}
+	for _, id := range must(s.store.Users(engine.ID{}, 100)) {
 		if a := must(s.store.Account(id)); !a.Deleted {
 			names[id], all = a.Username, append(all, fmt.Sprintln(a.Username, a.DisplayName, a.Role, a.Disabled))
 		}
 	}
-	if list, _ := s.store.Record(core.ID{}, core.ID{}, "category.list", ""); len(list.Value) > len("[]") {
+	if list, _ := s.store.Record(engine.ID{}, engine.ID{}, "category.list", ""); len(list.Value) > len("[]") {
 		all = append(all, list.Value)
 	}
-	for _, id := range must(s.store.Rooms(core.ID{}, 100)) {
+	for _, id := range must(s.store.Rooms(engine.ID{}, 100)) {
 		var members []string
-		for _, m := range must(s.store.Members(id, core.ID{}, 100)) {
+		for _, m := range must(s.store.Members(id, engine.ID{}, 100)) {
 			members = append(members, fmt.Sprint(m.Username, "/", m.RoomRole, "/", must(s.store.Unread(id, m.ID)).Messages))
 		}
 		slices.Sort(members)
 		r, pinned := must(s.store.Room(id)), must(pins.In(s.store, id))
-		category, _ := s.store.Record(core.ID{}, core.ID{}, "category.room", id.String())
+		category, _ := s.store.Record(engine.ID{}, engine.ID{}, "category.room", id.String())
 		text := fmt.Sprintln(r.Name, r.Title, r.Topic, r.Private, category.Value, members)
-		for after := new(core.MakeID(1, 0)); after != nil; {
-			page := must(s.store.History(id, core.Range{After: *after}, core.ID{}))
+		for after := new(engine.MakeID(1, 0)); after != nil; {
+			page := must(s.store.History(id, engine.Range{After: *after}, engine.ID{}))
 			for _, m := range page.Items {
 				if !m.Deleted {
 					names[m.ID] = m.Body
@@ -104,8 +104,8 @@ func (s *site) wantChat(want string) {
 	}
 }
 
-func (s *site) write(who string, room, replyTo core.ID) {
-	_, _, err := s.Engine.Post(s.t.Context(), s.user(who), core.NewMessage{Room: room, Body: "live", ReplyTo: replyTo})
+func (s *site) write(who string, room, replyTo engine.ID) {
+	_, _, err := s.Engine.Post(s.t.Context(), s.user(who), engine.NewMessage{Room: room, Body: "live", ReplyTo: replyTo})
 	s.check(err)
 }
 
@@ -141,7 +141,7 @@ func TestImportUndoImport(t *testing.T) {
 		s.MaxMessage = 24 // splits some
 		general, _, err := rooms.CreateRoom(ctx, s.Engine, s.addUser("boss"), rooms.NewRoom{Name: "general"})
 		s.check(err)
-		s.write("boss", general.ID, core.ID{})
+		s.write("boss", general.ID, engine.ID{})
 		c, before, apply := randomChat(rng), s.describe(), s.Apply
 		to := Target{Accounts: map[string]string{"ann": "boss"}, Download: func(context.Context, record.File) (io.ReadCloser, error) {
 			return io.NopCloser(strings.NewReader("a")), nil
@@ -149,12 +149,12 @@ func TestImportUndoImport(t *testing.T) {
 		must(s.try(c, to))
 		for round := range 3 {
 			for range 2 * round {
-				list := slices.DeleteFunc(s.history([]string{"general", "hr"}[rng.IntN(2)]), func(m core.Message) bool { return m.Deleted })
+				list := slices.DeleteFunc(s.history([]string{"general", "hr"}[rng.IntN(2)]), func(m engine.Message) bool { return m.Deleted })
 				m := list[rng.IntN(len(list))]
 				s.write("boss", m.Room, m.ID)
 			}
 			imported, commits := s.describe(), int(seed%10)
-			s.Apply = func(ctx context.Context, events []*core.Event) error {
+			s.Apply = func(ctx context.Context, events []*engine.Event) error {
 				if commits--; commits < 0 {
 					return errCut
 				}
@@ -166,7 +166,7 @@ func TestImportUndoImport(t *testing.T) {
 			s.Apply = apply
 			if s.takeBack(c); round == 0 {
 				s.wantChat(before)
-				must(s.store.Erase(ctx, core.MakeID(s.Engine.Newest()+1, 0), nil))
+				must(s.store.Erase(ctx, engine.MakeID(s.Engine.Newest()+1, 0), nil))
 			}
 			must(s.try(c, to))
 			wantCount(t, must(s.try(c, to)), record.KindMessage, Count{Present: len(c.messages)})
@@ -193,18 +193,18 @@ func TestUndoLeavesWhatPeopleDid(t *testing.T) {
 	_, _, err := s.Engine.Edit(ctx, ann, list[0].Room, list[2].ID, "fixed")
 	s.check(err)
 	must(s.Engine.Delete(ctx, ann, list[0].Room, list[3].ID))
-	_, _, err = accounts.ChangeAccount(ctx, s.Engine, core.TheOperator, s.user("eve").User, accounts.AccountChange{Password: new("correct horse")})
+	_, _, err = accounts.ChangeAccount(ctx, s.Engine, engine.TheOperator, s.user("eve").User, accounts.AccountChange{Password: new("correct horse")})
 	s.check(err)
-	direct := func(name string) core.ID {
-		r, _, err := rooms.DirectRoom(ctx, s.Engine, ann, []core.ID{s.user(name).User})
+	direct := func(name string) engine.ID {
+		r, _, err := rooms.DirectRoom(ctx, s.Engine, ann, []engine.ID{s.user(name).User})
 		s.check(err)
 		return r.ID
 	}
-	s.write("ann", direct("di"), core.ID{})
+	s.write("ann", direct("di"), engine.ID{})
 
 	wantUndone(t, s.takeBack(c), "2 0 1 0") // only cy goes
 	s.wantSaid("a", "bob: root", "ann: fixed (edited)", "ann: live")
-	s.write("eve", direct("eve"), core.ID{})
+	s.write("eve", direct("eve"), engine.ID{})
 	s.bring(c)
 	s.wantSaid("a", "bob: root", "cy: goes", "ann: fixed (edited)", "ann: live")
 }
@@ -216,8 +216,8 @@ func TestUndoCorrectsMappings(t *testing.T) {
 	s.addUser("robert")
 	c := chat{[]string{"ada", "bob"}, []record.Room{room("hr", record.Private, "ada", "bob")}, []record.Message{say("hr", "ada", 1, "a"), say("hr", "bob", 2, "b")}}
 	hr := must(s.try(c, Target{Accounts: map[string]string{"ada": "adam"}})).Rooms[0].ID
-	s.write("bob", hr, core.ID{})
-	if wantUndone(t, s.takeBack(c), "2 0 0 1"); must(s.store.Role(hr, adam.User)) != core.RoleNone {
+	s.write("bob", hr, engine.ID{})
+	if wantUndone(t, s.takeBack(c), "2 0 0 1"); must(s.store.Role(hr, adam.User)) != engine.RoleNone {
 		t.Error("the wrong account is still in the room")
 	}
 	must(s.try(c, Target{Accounts: map[string]string{"ada": "lovelace", "bob": "robert"}}))
@@ -255,7 +255,7 @@ func TestUndoLeavesThePeopleOfOtherExports(t *testing.T) {
 	first.messages = append(first.messages, say("a", "ada", 3, "three"))
 	s.bring(first)
 	wantUndone(t, s.takeBack(first), "2 1 3 1")
-	if s.wantChat(empty); len(must(manifests.List(s.store, core.OfServer))) > 0 {
+	if s.wantChat(empty); len(must(manifests.List(s.store, engine.OfServer))) > 0 {
 		t.Error("manifests are left")
 	}
 }
@@ -263,8 +263,8 @@ func TestUndoLeavesThePeopleOfOtherExports(t *testing.T) {
 func TestUndoLeavesTheMembersOfAnEarlierVersion(t *testing.T) {
 	s, people := newSite(t), []string{"bob", "carl"}
 	s.bring(chat{people, []record.Room{room("a", record.Public, people...)}, []record.Message{say("a", "bob", 1, "one")}})
-	for _, m := range must(manifests.List(s.store, core.OfServer)) {
-		must(s.Engine.Update(t.Context(), func(u *core.Update) error { return manifests.Remove(u, core.OfServer, m.Key) }))
+	for _, m := range must(manifests.List(s.store, engine.OfServer)) {
+		must(s.Engine.Update(t.Context(), func(u *engine.Update) error { return manifests.Remove(u, engine.OfServer, m.Key) }))
 	}
 	wantUndone(t, s.takeBack(chat{people: people}), "0 0 0 0")
 }
@@ -272,13 +272,13 @@ func TestUndoLeavesTheMembersOfAnEarlierVersion(t *testing.T) {
 func TestUndoneAccountsAreNotListed(t *testing.T) {
 	s, c := newSite(t), chat{}
 	s.addUser("boss")
-	must(accounts.DeleteAccount(t.Context(), s.Engine, core.TheOperator, s.addUser("left").User))
+	must(accounts.DeleteAccount(t.Context(), s.Engine, engine.TheOperator, s.addUser("left").User))
 	for i := range manifestIDs + 1 {
 		c.people = append(c.people, fmt.Sprint("user", i))
 	}
 	s.bring(c)
 	s.takeBack(c)
-	if list, next, err := accounts.FilterAccounts(s.Engine, core.TheOperator, feature.ListFilter{}, core.ID{}, 3); len(list) != 2 || !next.IsZero() {
+	if list, next, err := accounts.FilterAccounts(s.Engine, engine.TheOperator, feature.ListFilter{}, engine.ID{}, 3); len(list) != 2 || !next.IsZero() {
 		t.Errorf("the list is %+v, then %s: %v", list, next, err)
 	}
 }
@@ -307,7 +307,9 @@ func TestUndoLooksAgain(t *testing.T) {
 					return ""
 				}
 				if held {
-					must(s.Engine.Update(ctx, func(u *core.Update) error { return erasure.Holds.Set(u, core.OfServer, id.String(), erasure.Hold{}) }))
+					must(s.Engine.Update(ctx, func(u *engine.Update) error {
+						return erasure.Holds.Set(u, engine.OfServer, id.String(), erasure.Hold{})
+					}))
 				} else {
 					s.write("bob", id, s.history("a")[0].ID)
 				}

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
@@ -20,27 +20,27 @@ type Activity struct {
 	// do not include them: add the two for its badge. Every page has the whole list: at most 1,000
 	// rooms, those with the newest replies.
 	Rooms []RoomActivity `json:"rooms"`
-	Users []core.User    `json:"users,omitempty"` // who wrote the messages, each once
+	Users []engine.User  `json:"users,omitempty"` // who wrote the messages, each once
 }
 
 // ActivityEntry is a message that mentions the user, or the newest reply of a thread that they follow.
 type ActivityEntry struct {
-	Kind    string            `json:"kind" schema:"enum=mention|thread"`
-	Message core.Message      `json:"message"`
-	Unread  bool              `json:"unread"`          // the mention is, or any reply of the thread
-	Root    *core.Message     `json:"root,omitempty"`  // of a thread
-	State   *core.ThreadState `json:"state,omitempty"` // of a thread
+	Kind    string              `json:"kind" schema:"enum=mention|thread"`
+	Message engine.Message      `json:"message"`
+	Unread  bool                `json:"unread"`          // the mention is, or any reply of the thread
+	Root    *engine.Message     `json:"root,omitempty"`  // of a thread
+	State   *engine.ThreadState `json:"state,omitempty"` // of a thread
 }
 
 // RoomActivity counts the unread replies of a room that only their threads show.
 type RoomActivity struct {
-	Room core.ID `json:"room"`
-	core.Counts
+	Room engine.ID `json:"room"`
+	engine.Counts
 }
 
 // ListActivity lists the caller's mentions and followed threads. after is "" or Next of the previous page.
 // It costs the page, and a step for each of their unread threads.
-func ListActivity(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int) (a Activity, err error) {
+func ListActivity(ctx context.Context, e *engine.Engine, who *engine.Identity, after string, limit int) (a Activity, err error) {
 	return SelectActivity(ctx, e, who, after, limit, ActivityOptions{})
 }
 
@@ -56,28 +56,28 @@ type ActivityOptions struct {
 }
 
 // SelectActivity is ListActivity with options.
-func SelectActivity(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int, o ActivityOptions) (Activity, error) {
+func SelectActivity(ctx context.Context, e *engine.Engine, who *engine.Identity, after string, limit int, o ActivityOptions) (Activity, error) {
 	return selectActivity(ctx, e, e.ActivityIndex(), who, after, limit, o)
 }
 
-func selectActivity(ctx context.Context, e *core.Engine, index core.ActivityIndex, who *core.Identity, after string, limit int, o ActivityOptions) (a Activity, err error) {
+func selectActivity(ctx context.Context, e *engine.Engine, index engine.ActivityIndex, who *engine.Identity, after string, limit int, o ActivityOptions) (a Activity, err error) {
 	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1, eachRoom: e.EachRoomOf}
 	if after != "" {
 		b, err := base64.RawURLEncoding.DecodeString(after)
 		if err != nil || len(b) != len(list.before) {
-			return a, core.InvalidField("after", "malformed", "after must be next of the previous page of the activity")
+			return a, engine.InvalidField("after", "malformed", "after must be next of the previous page of the activity")
 		}
 		list.before = activityKey(b)
 	}
 	a.Items, a.Rooms = []ActivityEntry{}, []RoomActivity{}
 	saw, err := seen.Load(e.Store(), who.User)
-	if err := core.FirstError(err, saw.AddRoomMarks(e.Store(), who.User)); err != nil {
+	if err := engine.FirstError(err, saw.AddRoomMarks(e.Store(), who.User)); err != nil {
 		return a, err
 	}
 	if o.OnlyOpen {
 		list.eachRoom = e.EachOpenRoomOf
 	}
-	list.items = make([]activityItem, 0, min(list.size, core.MaxPage+1))
+	list.items = make([]activityItem, 0, min(list.size, engine.MaxPage+1))
 	if index != nil {
 		err = list.collectIndexed(ctx, e, index, who.User, saw)
 	}
@@ -110,7 +110,7 @@ func selectActivity(ctx context.Context, e *core.Engine, index core.ActivityInde
 		if entry, err = list.items[i].load(saw); err == nil {
 			a.Items, err = append(a.Items, entry), page.add(&entry, &entry.Message, entry.Root)
 		}
-		err = core.IgnoreNotFound(err) // its root has not arrived yet
+		err = engine.IgnoreNotFound(err) // its root has not arrived yet
 	}
 	a.Users = page.users
 	return a, err
@@ -125,20 +125,20 @@ const maxActivityRooms = 1000
 
 // pageBudget measures the entries of a page and their authors.
 type pageBudget struct {
-	engine *core.Engine
-	who    *core.Identity
+	engine *engine.Engine
+	who    *engine.Identity
 	bytes  int
-	users  []core.User // each once
+	users  []engine.User // each once
 }
 
 // add adds an entry, and the authors of its messages, which may be nil.
-func (p *pageBudget) add(entry any, messages ...*core.Message) error {
+func (p *pageBudget) add(entry any, messages ...*engine.Message) error {
 	known := len(p.users)
 	for _, m := range messages {
-		if m == nil || slices.ContainsFunc(p.users, func(u core.User) bool { return u.ID == m.User }) {
+		if m == nil || slices.ContainsFunc(p.users, func(u engine.User) bool { return u.ID == m.User }) {
 			continue
 		}
-		author, err := p.engine.UsersIn(p.who, m.Room, []core.ID{m.User})
+		author, err := p.engine.UsersIn(p.who, m.Room, []engine.ID{m.User})
 		if err != nil {
 			return err
 		}
@@ -150,12 +150,12 @@ func (p *pageBudget) add(entry any, messages ...*core.Message) error {
 
 func (item *activityItem) load(saw seen.Set) (entry ActivityEntry, err error) {
 	r := &item.room.ThreadReader
-	load := func(id core.ID) (core.Message, error) {
+	load := func(id engine.ID) (engine.Message, error) {
 		m, err := r.Engine.ThreadRoot(r.Room.ID, id, r.User)
 		r.Engine.FillStream(&m)
 		return m, err
 	}
-	m, err := load(core.ID(item.key[:]))
+	m, err := load(engine.ID(item.key[:]))
 	if err != nil {
 		return entry, err
 	}
@@ -163,7 +163,7 @@ func (item *activityItem) load(saw seen.Set) (entry ActivityEntry, err error) {
 		root, err := load(item.root)
 		return ActivityEntry{"thread", m, item.state.Unread > 0, &root, &item.state}, err
 	}
-	var thread core.ThreadScan
+	var thread engine.ThreadScan
 	if !m.ReplyTo.IsZero() {
 		thread, err = saw.Scan(r, m.ReplyTo)
 	}

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -25,16 +25,16 @@ func cpuMicroseconds(b *testing.B) float64 {
 // threads, or that of a user who has read none.
 func BenchmarkReplyAndActivity(b *testing.B) {
 	for _, size := range []struct{ threads, rooms int }{{30, 10}, {3000, 10}, {3000, 400}} {
-		n := enginetest.New(b, "", storage.Options{Memory: 256 << 20}).Start(core.Config{})
+		n := enginetest.New(b, "", storage.Options{Memory: 256 << 20}).Start(engine.Config{})
 		ann, bob := n.AddUser("ann"), n.AddUser("bob")
-		var rooms []core.ID
+		var rooms []engine.ID
 		for i := range size.rooms {
 			rooms = append(rooms, n.AddRoom(fmt.Sprint("room-", i), ann, bob))
 		}
-		var roots []core.Message
-		reply := func(who *core.Identity, i int) {
+		var roots []engine.Message
+		reply := func(who *engine.Identity, i int) {
 			root := roots[i%len(roots)]
-			_, _, err := n.Post(b.Context(), who, core.NewMessage{Room: root.Room, Body: "answer", ReplyTo: root.ID, ThreadOnly: true})
+			_, _, err := n.Post(b.Context(), who, engine.NewMessage{Room: root.Room, Body: "answer", ReplyTo: root.ID, ThreadOnly: true})
 			n.Must(err)
 		}
 		for i := range size.threads {
@@ -44,7 +44,7 @@ func BenchmarkReplyAndActivity(b *testing.B) {
 		}
 		for _, c := range []struct {
 			name  string
-			who   *core.Identity
+			who   *engine.Identity
 			brief bool
 		}{{"brief", ann, true}, {"page", ann, false}, {"unread", bob, true}} {
 			b.Run(fmt.Sprintf("threads=%d/rooms=%d/%s", size.threads, size.rooms, c.name), func(b *testing.B) {

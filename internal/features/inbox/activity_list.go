@@ -5,14 +5,14 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
 
 // activityKey orders entries, and is their cursor: the message's ID, then 1 for a thread.
-type activityKey [len(core.ID{}) + 1]byte
+type activityKey [len(engine.ID{}) + 1]byte
 
-func keyOfActivity(message core.ID, thread bool) (k activityKey) {
+func keyOfActivity(message engine.ID, thread bool) (k activityKey) {
 	if copy(k[:], message[:]); thread {
 		k[len(message)] = 1
 	}
@@ -23,13 +23,13 @@ func (k activityKey) compare(l activityKey) int { return bytes.Compare(k[:], l[:
 
 // activityRoom reads one of the user's rooms, and sums up its threads.
 type activityRoom struct {
-	core.ThreadReader
-	counts    core.Counts // of RoomActivity
-	newest    core.ID     // reply of the threads in counts
-	inThreads bool        // there are unread mentions, which the room's marker does not cover
+	engine.ThreadReader
+	counts    engine.Counts // of RoomActivity
+	newest    engine.ID     // reply of the threads in counts
+	inThreads bool          // there are unread mentions, which the room's marker does not cover
 }
 
-func openActivityRoom(e *core.Engine, user, room core.ID) (*activityRoom, error) {
+func openActivityRoom(e *engine.Engine, user, room engine.ID) (*activityRoom, error) {
 	in, err := e.Store().Room(room)
 	if err != nil {
 		return nil, err
@@ -41,8 +41,8 @@ func openActivityRoom(e *core.Engine, user, room core.ID) (*activityRoom, error)
 	return &activityRoom{ThreadReader: r}, nil
 }
 
-func (r *activityRoom) isMarked(root core.ID, saw seen.Set) bool {
-	_, marked := saw[core.MessageRef{Room: r.Room.ID, Message: root}]
+func (r *activityRoom) isMarked(root engine.ID, saw seen.Set) bool {
+	_, marked := saw[engine.MessageRef{Room: r.Room.ID, Message: root}]
 	return marked
 }
 
@@ -50,13 +50,13 @@ func (r *activityRoom) isMarked(root core.ID, saw seen.Set) bool {
 type activityItem struct {
 	key   activityKey
 	room  *activityRoom
-	root  core.ID          // zero for a mention
-	state core.ThreadState // of root
+	root  engine.ID          // zero for a mention
+	state engine.ThreadState // of root
 }
 
 func (item *activityItem) mayBeUnread(saw seen.Set) bool {
-	if r, message := item.room, core.ID(item.key[:]); item.root.IsZero() {
-		return r.IsUnread(message, r.inThreads, core.ID{}) || saw.IsMarked(r.Room.ID, message)
+	if r, message := item.room, engine.ID(item.key[:]); item.root.IsZero() {
+		return r.IsUnread(message, r.inThreads, engine.ID{}) || saw.IsMarked(r.Room.ID, message)
 	}
 	return item.state.Unread > 0
 }
@@ -65,7 +65,7 @@ func (item *activityItem) mayBeUnread(saw seen.Set) bool {
 type activityList struct {
 	before   activityKey
 	size     int
-	eachRoom func(ctx context.Context, user core.ID, f func(core.Membership) error) error
+	eachRoom func(ctx context.Context, user engine.ID, f func(engine.Membership) error) error
 
 	items  []activityItem  // newest first
 	unread []*activityRoom // those with counts
@@ -84,31 +84,31 @@ func (l *activityList) offer(item activityItem) bool {
 }
 
 // endsAfter reports whether the list is full of items that are newer than a message.
-func (l *activityList) endsAfter(message core.ID) bool {
+func (l *activityList) endsAfter(message engine.ID) bool {
 	return len(l.items) == l.size && keyOfActivity(message, true).compare(l.items[l.size-1].key) < 0
 }
 
-func (l *activityList) offerMention(r *activityRoom, message, author core.ID) bool {
+func (l *activityList) offerMention(r *activityRoom, message, author engine.ID) bool {
 	return author == r.User || l.offer(activityItem{key: keyOfActivity(message, false), room: r})
 }
 
 // mentionsBefore is after the cursor's own message, since a mention follows the thread entry of the same message.
-func (l *activityList) mentionsBefore() core.ID {
-	return core.MakeID(core.ID(l.before[:]).Stamp()+1, 0)
+func (l *activityList) mentionsBefore() engine.ID {
+	return engine.MakeID(engine.ID(l.before[:]).Stamp()+1, 0)
 }
 
-func (l *activityList) scanThread(r *activityRoom, root core.ID, saw seen.Set) error {
+func (l *activityList) scanThread(r *activityRoom, root engine.ID, saw seen.Set) error {
 	s, err := saw.Scan(&r.ThreadReader, root)
 	l.addThread(r, root, s)
 	r.inThreads = r.inThreads || s.Mentions > 0 && r.isMarked(root, saw)
 	return err
 }
 
-func (l *activityList) addThread(r *activityRoom, root core.ID, s core.ThreadScan) {
+func (l *activityList) addThread(r *activityRoom, root engine.ID, s engine.ThreadScan) {
 	if s.OnlyHere.Unread > 0 && s.Last.Compare(r.newest) > 0 {
 		r.newest = s.Last
 	}
-	r.counts, r.inThreads = core.AddCounts(r.counts, s.OnlyHere), r.inThreads || s.OnlyHere.Mentions > 0
+	r.counts, r.inThreads = engine.AddCounts(r.counts, s.OnlyHere), r.inThreads || s.OnlyHere.Mentions > 0
 	if s.Following && !s.Last.IsZero() {
 		l.offer(activityItem{keyOfActivity(s.Last, true), r, root, s.ThreadState})
 	}
@@ -122,15 +122,15 @@ func (l *activityList) addCounts(r *activityRoom) {
 
 // collectByRoom fills the list without the activity index. It costs a few look-ups for each of the user's rooms,
 // and for each thread in which they have taken part.
-func (l *activityList) collectByRoom(ctx context.Context, e *core.Engine, user core.ID, saw seen.Set) error {
+func (l *activityList) collectByRoom(ctx context.Context, e *engine.Engine, user engine.ID, saw seen.Set) error {
 	records, err := e.ThreadRecordsOf(user)
 	if err != nil {
 		return err
 	}
-	return l.eachRoom(ctx, user, func(m core.Membership) error {
+	return l.eachRoom(ctx, user, func(m engine.Membership) error {
 		r, err := openActivityRoom(e, user, m.Room)
 		if err != nil {
-			return core.IgnoreNotFound(err) // deleted after the list was read
+			return engine.IgnoreNotFound(err) // deleted after the list was read
 		}
 		r.Records = records
 		roots, err := candidates(&r.ThreadReader)
@@ -143,14 +143,14 @@ func (l *activityList) collectByRoom(ctx context.Context, e *core.Engine, user c
 			err = l.scanThread(r, roots[i], saw)
 		}
 		l.addCounts(r)
-		return core.IgnoreNotFound(core.FirstError(err, r.Mentions(l.mentionsBefore(), func(message, author core.ID) bool {
+		return engine.IgnoreNotFound(engine.FirstError(err, r.Mentions(l.mentionsBefore(), func(message, author engine.ID) bool {
 			return l.offerMention(r, message, author)
 		})))
 	})
 }
 
 // candidates lists the threads that the user may follow, or that may mention them.
-func candidates(r *core.ThreadReader) ([]core.ID, error) {
+func candidates(r *engine.ThreadReader) ([]engine.ID, error) {
 	if r.Room.Direct {
 		return r.Engine.Store().ThreadsIn(r.Room.ID)
 	}
@@ -158,8 +158,8 @@ func candidates(r *core.ThreadReader) ([]core.ID, error) {
 	if !r.Everyone {
 		return own, err1
 	}
-	all, err2 := r.Engine.Store().ThreadsOf(core.ID{}, r.Room.ID)
+	all, err2 := r.Engine.Store().ThreadsOf(engine.ID{}, r.Room.ID)
 	all = append(all, own...)
-	slices.SortFunc(all, core.ID.Compare)
-	return slices.Compact(all), core.FirstError(err1, err2)
+	slices.SortFunc(all, engine.ID.Compare)
+	return slices.Compact(all), engine.FirstError(err1, err2)
 }

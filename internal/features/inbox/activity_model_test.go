@@ -11,7 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -24,44 +24,44 @@ type history struct {
 	*enginetest.Node
 	t     testing.TB
 	rng   *rand.Rand
-	stamp core.Stamp
+	stamp engine.Stamp
 	seqs  [3]uint64
-	sent  [3][]*core.Event // and not delivered yet
+	sent  [3][]*engine.Event // and not delivered yet
 
 	crowds bool // many threads have @room, or too many participants
 
-	users []*core.Identity
-	rooms []core.ID // the first is direct
-	posts []core.Message
+	users []*engine.Identity
+	rooms []engine.ID // the first is direct
+	posts []engine.Message
 }
 
-var origins = [3]core.Origin{7, 9, 0x696d7074<<32 | 1}
+var origins = [3]engine.Origin{7, 9, 0x696d7074<<32 | 1}
 
 func newHistory(t testing.TB, seed uint64, opts storage.Options) *history {
-	h := &history{Node: enginetest.New(t, "", opts).Start(core.Config{}), t: t, rng: rand.New(rand.NewPCG(seed, 1)), stamp: core.StampAt(time.Now().Add(-time.Hour))}
-	var members []core.MemberRole
+	h := &history{Node: enginetest.New(t, "", opts).Start(engine.Config{}), t: t, rng: rand.New(rand.NewPCG(seed, 1)), stamp: engine.StampAt(time.Now().Add(-time.Hour))}
+	var members []engine.MemberRole
 	for i := range 4 {
 		h.users = append(h.users, h.AddUser(fmt.Sprint("user", i)))
-		members = append(members, core.MemberRole{User: h.users[i].User, Role: core.RoleMember})
+		members = append(members, engine.MemberRole{User: h.users[i].User, Role: engine.RoleMember})
 	}
 	for i := range 3 {
-		h.rooms = append(h.rooms, core.ID{1, byte(i)})
-		h.add(core.KindRoomCreated, h.rooms[i], h.users[0].User, &core.RoomCreated{Name: fmt.Sprint("room", i), Direct: i == 0, Members: members[:2+i]})
+		h.rooms = append(h.rooms, engine.ID{1, byte(i)})
+		h.add(engine.KindRoomCreated, h.rooms[i], h.users[0].User, &engine.RoomCreated{Name: fmt.Sprint("room", i), Direct: i == 0, Members: members[:2+i]})
 	}
 	return h
 }
 
 func (h *history) chance(percent int) bool { return h.rng.IntN(100) < percent }
 
-func (h *history) anyUser() core.ID { return h.users[h.rng.IntN(len(h.users))].User }
+func (h *history) anyUser() engine.ID { return h.users[h.rng.IntN(len(h.users))].User }
 
-func (h *history) add(kind core.Kind, room, user core.ID, payload any) core.ID {
+func (h *history) add(kind engine.Kind, room, user engine.ID, payload any) engine.ID {
 	o := h.rng.IntN(21) / 10
 	data, err := h.Storage.EncodePayload(payload)
 	h.Must(err)
 	h.seqs[o]++
 	h.stamp += 1 << 16
-	e := &core.Event{Origin: origins[o], Seq: h.seqs[o], Stamp: h.stamp, Kind: kind, Room: room, User: user, Data: data}
+	e := &engine.Event{Origin: origins[o], Seq: h.seqs[o], Stamp: h.stamp, Kind: kind, Room: room, User: user, Data: data}
 	h.sent[o] = append(h.sent[o], e)
 	return e.ID()
 }
@@ -77,15 +77,15 @@ func (h *history) deliver(percent int) {
 	}
 }
 
-func (h *history) post(room, user core.ID, p core.Posted) core.ID {
+func (h *history) post(room, user engine.ID, p engine.Posted) engine.ID {
 	p.Body = "hello"
-	id := h.add(core.KindPosted, room, user, &p)
-	h.posts = append(h.posts, core.Message{ID: id, Room: room, User: user, ReplyTo: p.ReplyTo})
+	id := h.add(engine.KindPosted, room, user, &p)
+	h.posts = append(h.posts, engine.Message{ID: id, Room: room, User: user, ReplyTo: p.ReplyTo})
 	return id
 }
 
-func (h *history) record(user core.ID, typ string, room, root core.ID, value any) {
-	p := &core.RecordSet{Type: typ, Key: room.String()}
+func (h *history) record(user engine.ID, typ string, room, root engine.ID, value any) {
+	p := &engine.RecordSet{Type: typ, Key: room.String()}
 	if !root.IsZero() {
 		p.Key += "/" + root.String()
 	}
@@ -94,17 +94,17 @@ func (h *history) record(user core.ID, typ string, room, root core.ID, value any
 		h.Must(err)
 		p.Value = string(text)
 	}
-	h.add(core.KindRecordSet, core.ID{}, user, p)
+	h.add(engine.KindRecordSet, engine.ID{}, user, p)
 }
 
 func (h *history) step() {
-	user, p := h.anyUser(), core.Posted{Everyone: h.chance(3) || h.crowds && h.chance(15)}
+	user, p := h.anyUser(), engine.Posted{Everyone: h.chance(3) || h.crowds && h.chance(15)}
 	if h.chance(25) {
-		p.Mentions = []core.ID{h.anyUser()}
+		p.Mentions = []engine.ID{h.anyUser()}
 	}
 	if h.crowds && h.chance(10) {
 		for i := range 70 {
-			p.Mentions = append(p.Mentions, core.ID{byte(i%2) * 2, 0, byte(i), 1}) // before and after the users
+			p.Mentions = append(p.Mentions, engine.ID{byte(i%2) * 2, 0, byte(i), 1}) // before and after the users
 		}
 	}
 	if h.chance(15) {
@@ -124,29 +124,29 @@ func (h *history) step() {
 		p.ReplyTo, p.ThreadOnly = root, h.chance(70)
 		h.post(m.Room, user, p)
 	case n < 42:
-		h.record(user, core.RecordJoined, m.Room, core.ID{}, map[string]any{"joined": root.Time(), "changed": h.stamp.Time()})
+		h.record(user, engine.RecordJoined, m.Room, engine.ID{}, map[string]any{"joined": root.Time(), "changed": h.stamp.Time()})
 	case n < 58:
-		h.record(user, core.RecordThreadRead, m.Room, root, m.ID)
+		h.record(user, engine.RecordThreadRead, m.Room, root, m.ID)
 	case n < 66:
-		h.record(user, core.RecordThreadFollow, m.Room, root, []any{true, false, nil}[n%3])
+		h.record(user, engine.RecordThreadFollow, m.Room, root, []any{true, false, nil}[n%3])
 	case n < 74:
-		h.add(core.KindRead, m.Room, user, &core.Read{Message: m.ID})
+		h.add(engine.KindRead, m.Room, user, &engine.Read{Message: m.ID})
 	case n < 80:
-		h.add(core.KindDeleted, m.Room, m.User, &core.Deleted{Message: m.ID})
+		h.add(engine.KindDeleted, m.Room, m.User, &engine.Deleted{Message: m.ID})
 	case n < 86:
-		h.add(core.KindEdited, m.Room, m.User, &core.Edited{Message: m.ID, Body: "edited", Mentions: p.Mentions, Everyone: p.Everyone})
+		h.add(engine.KindEdited, m.Room, m.User, &engine.Edited{Message: m.ID, Body: "edited", Mentions: p.Mentions, Everyone: p.Everyone})
 	case n < 91:
-		h.add(core.KindMemberSet, m.Room, user, &core.MemberSet{Role: core.Role(h.rng.IntN(4))})
+		h.add(engine.KindMemberSet, m.Room, user, &engine.MemberSet{Role: engine.Role(h.rng.IntN(4))})
 	case n < 93:
-		h.add(core.KindBlocked, core.ID{}, h.users[1].User, &core.Blocked{Target: h.users[2+n%2].User, Lifted: h.chance(40)})
+		h.add(engine.KindBlocked, engine.ID{}, h.users[1].User, &engine.Blocked{Target: h.users[2+n%2].User, Lifted: h.chance(40)})
 	case n < 94:
-		h.add(core.KindRoomArchived, m.Room, user, &core.RoomArchived{Archived: h.chance(50)})
+		h.add(engine.KindRoomArchived, m.Room, user, &engine.RoomArchived{Archived: h.chance(50)})
 	case n < 96:
-		h.add(core.KindExpired, m.Room, core.ID{}, &core.Expired{Before: h.posts[len(h.posts)/2].ID})
+		h.add(engine.KindExpired, m.Room, engine.ID{}, &engine.Expired{Before: h.posts[len(h.posts)/2].ID})
 	case n < 97:
-		h.record(user, core.RoomMarks.Name, m.Room, core.ID{}, m.ID)
+		h.record(user, engine.RoomMarks.Name, m.Room, engine.ID{}, m.ID)
 	case n < 98:
-		h.record(user, "seen.conversation", m.Room, core.ID{}, map[string]any{"ranges": []any{map[string]any{"after": root, "through": m.ID}}})
+		h.record(user, "seen.conversation", m.Room, engine.ID{}, map[string]any{"ranges": []any{map[string]any{"after": root, "through": m.ID}}})
 	default:
 		h.record(user, "seen.conversation", m.Room, root, map[string]any{"mark": root, "by_hand": h.chance(50)})
 	}
@@ -155,13 +155,13 @@ func (h *history) step() {
 // addCrowds adds threads that the index lists under their room: enough of them make readers move their cursors.
 func (h *history) addCrowds(n int) {
 	for range n {
-		h.post(h.rooms[h.rng.IntN(len(h.rooms))], h.anyUser(), core.Posted{})
+		h.post(h.rooms[h.rng.IntN(len(h.rooms))], h.anyUser(), engine.Posted{})
 		h.crowdReply(h.posts[len(h.posts)-1])
 	}
 }
 
-func (h *history) crowdReply(root core.Message) {
-	h.post(root.Room, h.anyUser(), core.Posted{ReplyTo: root.ID, ThreadOnly: h.chance(70), Everyone: true})
+func (h *history) crowdReply(root engine.Message) {
+	h.post(root.Room, h.anyUser(), engine.Posted{ReplyTo: root.ID, ThreadOnly: h.chance(70), Everyone: true})
 }
 
 // stirCrowds changes many old threads, so that readers move their cursors again.
@@ -171,22 +171,22 @@ func (h *history) stirCrowds() {
 		case m.ReplyTo.IsZero() && h.chance(30):
 			h.crowdReply(m)
 		case m.ReplyTo.IsZero() && h.chance(20):
-			h.record(h.anyUser(), core.RecordThreadFollow, m.Room, m.ID, h.chance(50))
+			h.record(h.anyUser(), engine.RecordThreadFollow, m.Room, m.ID, h.chance(50))
 		case !m.ReplyTo.IsZero() && h.chance(30):
-			h.record(h.anyUser(), core.RecordThreadRead, m.Room, m.ReplyTo, m.ID)
+			h.record(h.anyUser(), engine.RecordThreadRead, m.Room, m.ReplyTo, m.ID)
 		case !m.ReplyTo.IsZero() && h.chance(5):
-			h.add(core.KindDeleted, m.Room, m.User, &core.Deleted{Message: m.ID})
+			h.add(engine.KindDeleted, m.Room, m.User, &engine.Deleted{Message: m.ID})
 		}
 	}
 }
 
 // unfailing is an index that may not send its reader back to the scan of each room.
 type unfailing struct {
-	core.ActivityIndex
+	engine.ActivityIndex
 	t testing.TB
 }
 
-func (x unfailing) Scan(user core.ID, rooms []core.ID, blocked core.BlockSet, from core.ID, yield func(int, core.IndexedActivity) bool) error {
+func (x unfailing) Scan(user engine.ID, rooms []engine.ID, blocked engine.BlockSet, from engine.ID, yield func(int, engine.IndexedActivity) bool) error {
 	err := x.ActivityIndex.Scan(user, rooms, blocked, from, yield)
 	if err != nil {
 		x.t.Errorf("the index gives up: %v", err)
@@ -210,7 +210,7 @@ func (h *history) compare(when string) (entries int) {
 		for page := 0; page < 3 && after != nil; page++ {
 			got, err1 := inbox.SelectActivityWith(h.t.Context(), h.Engine, index, who, *after, limit, o)
 			want, err2 := inbox.SelectActivityWith(h.t.Context(), h.Engine, nil, who, *after, limit, o)
-			if h.Must(core.FirstError(err1, err2)); !reflect.DeepEqual(got, want) {
+			if h.Must(engine.FirstError(err1, err2)); !reflect.DeepEqual(got, want) {
 				a, _ := json.Marshal(got)
 				b, _ := json.Marshal(want)
 				h.t.Fatalf("%s, user %d, page %d with limit %d and %+v:\n%s\nwant\n%s", when, i, page, limit, o, a, b)
@@ -243,13 +243,13 @@ func TestActivityAgainstTheScan(t *testing.T) {
 				case 20:
 					h.Options.FS = disk.CrashClone(vfs.CrashCloneCfg{})
 					h.Stop()
-					h.Start(core.Config{})
+					h.Start(engine.Config{})
 				case 40:
-					h.Succeeds(h.Storage.Erase(t.Context(), core.MakeID(h.stamp, 1), nil))
+					h.Succeeds(h.Storage.Erase(t.Context(), engine.MakeID(h.stamp, 1), nil))
 				case 50:
 					h.Stop()
 					h.Succeeds(storage.Rebuild(t.Context(), h.Dir, h.Options, storage.RebuildOptions{}))
-					h.Start(core.Config{})
+					h.Start(engine.Config{})
 				}
 				entries += h.compare(fmt.Sprint("in round ", round))
 			}
@@ -263,32 +263,32 @@ func TestActivityAgainstTheScan(t *testing.T) {
 // The index has limits for the participants of a thread, its unread replies, and the entries that a reader skips.
 func TestActivityBeyondTheLimitsOfItsIndex(t *testing.T) {
 	t.Parallel()
-	for name, flood := range map[string]func(h *history, i int, root core.ID){
-		"a crowd": func(h *history, i int, root core.ID) {
-			h.post(h.rooms[2], core.ID{2, byte(i / 10)}, core.Posted{ReplyTo: root, ThreadOnly: true})
+	for name, flood := range map[string]func(h *history, i int, root engine.ID){
+		"a crowd": func(h *history, i int, root engine.ID) {
+			h.post(h.rooms[2], engine.ID{2, byte(i / 10)}, engine.Posted{ReplyTo: root, ThreadOnly: true})
 		},
-		"a long thread": func(h *history, i int, root core.ID) {
-			h.post(h.rooms[2], h.users[2].User, core.Posted{ReplyTo: root, ThreadOnly: i < 50})
+		"a long thread": func(h *history, i int, root engine.ID) {
+			h.post(h.rooms[2], h.users[2].User, engine.Posted{ReplyTo: root, ThreadOnly: i < 50})
 		},
-		"a long thread after @room": func(h *history, i int, root core.ID) {
-			h.post(h.rooms[2], core.ID{2}, core.Posted{ReplyTo: root, ThreadOnly: true, Everyone: i == 50})
+		"a long thread after @room": func(h *history, i int, root engine.ID) {
+			h.post(h.rooms[2], engine.ID{2}, engine.Posted{ReplyTo: root, ThreadOnly: true, Everyone: i == 50})
 		},
-		"threads in another room": func(h *history, i int, _ core.ID) {
+		"threads in another room": func(h *history, i int, _ engine.ID) {
 			if i%4 == 0 {
-				reply := core.Posted{ReplyTo: h.post(h.rooms[0], h.users[3].User, core.Posted{})}
+				reply := engine.Posted{ReplyTo: h.post(h.rooms[0], h.users[3].User, engine.Posted{})}
 				h.post(h.rooms[0], h.users[3].User, reply)
 			} else if i%16 == 1 {
 				h.step()
 			}
 		},
-		"mentions in another room": func(h *history, _ int, _ core.ID) {
-			h.post(h.rooms[0], h.users[0].User, core.Posted{Mentions: []core.ID{h.users[3].User}})
+		"mentions in another room": func(h *history, _ int, _ engine.ID) {
+			h.post(h.rooms[0], h.users[0].User, engine.Posted{Mentions: []engine.ID{h.users[3].User}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHistory(t, 1, storage.Options{})
-			root := h.post(h.rooms[2], h.users[0].User, core.Posted{})
-			h.post(h.rooms[2], h.users[1].User, core.Posted{ReplyTo: root, ThreadOnly: true, Mentions: []core.ID{h.users[3].User}})
+			root := h.post(h.rooms[2], h.users[0].User, engine.Posted{})
+			h.post(h.rooms[2], h.users[1].User, engine.Posted{ReplyTo: root, ThreadOnly: true, Mentions: []engine.ID{h.users[3].User}})
 			for i := range 1400 {
 				if i < 1100 {
 					flood(h, i, root)
@@ -320,22 +320,22 @@ func TestActivityAfterALateJoin(t *testing.T) {
 		}
 	}
 	joined := h.stamp
-	for range core.UnreadLimit + 20 {
-		h.post(room, author, core.Posted{ReplyTo: h.post(room, author, core.Posted{}), ThreadOnly: true, Everyone: true})
+	for range engine.UnreadLimit + 20 {
+		h.post(room, author, engine.Posted{ReplyTo: h.post(room, author, engine.Posted{}), ThreadOnly: true, Everyone: true})
 	}
 	expect("before the join", 0)
-	data, err := h.Storage.EncodePayload(&core.MemberSet{Role: core.RoleMember})
+	data, err := h.Storage.EncodePayload(&engine.MemberSet{Role: engine.RoleMember})
 	h.Must(err)
-	h.Succeeds(h.Apply(t.Context(), []*core.Event{{Origin: 11, Seq: 1, Stamp: joined, Kind: core.KindMemberSet, Room: room, User: who.User, Data: data}}))
-	expect("after the join", core.UnreadLimit)
-	h.add(core.KindMemberSet, room, who.User, &core.MemberSet{Role: core.RoleOwner})
+	h.Succeeds(h.Apply(t.Context(), []*engine.Event{{Origin: 11, Seq: 1, Stamp: joined, Kind: engine.KindMemberSet, Room: room, User: who.User, Data: data}}))
+	expect("after the join", engine.UnreadLimit)
+	h.add(engine.KindMemberSet, room, who.User, &engine.MemberSet{Role: engine.RoleOwner})
 	expect("after what seems a new join", 0)
-	h.Must(h.ActivityIndex().Scan(who.User, h.rooms, nil, core.ID{0xFF}, func(_ int, e core.IndexedActivity) bool {
+	h.Must(h.ActivityIndex().Scan(who.User, h.rooms, nil, engine.ID{0xFF}, func(_ int, e engine.IndexedActivity) bool {
 		t.Errorf("an entry is left: %+v", e)
 		return false
 	}))
-	h.record(who.User, core.RecordJoined, room, core.ID{}, map[string]any{"joined": joined.Time(), "changed": h.stamp.Time()})
-	expect("after it proves a change of role", core.UnreadLimit)
+	h.record(who.User, engine.RecordJoined, room, engine.ID{}, map[string]any{"joined": joined.Time(), "changed": h.stamp.Time()})
+	expect("after it proves a change of role", engine.UnreadLimit)
 }
 
 // A member who returns to a direct room follows the threads that began while they were away.
@@ -343,12 +343,12 @@ func TestActivityAfterReopeningADirectRoom(t *testing.T) {
 	t.Parallel()
 	h := newHistory(t, 1, storage.Options{})
 	room, author, who := h.rooms[0], h.users[0].User, h.users[1]
-	h.add(core.KindMemberSet, room, who.User, &core.MemberSet{})
+	h.add(engine.KindMemberSet, room, who.User, &engine.MemberSet{})
 	h.deliver(100)
-	h.post(room, author, core.Posted{ReplyTo: h.post(room, author, core.Posted{}), ThreadOnly: true})
+	h.post(room, author, engine.Posted{ReplyTo: h.post(room, author, engine.Posted{}), ThreadOnly: true})
 	h.deliver(100)
-	for want, role := range []core.Role{core.RoleNone, core.RoleMember} {
-		h.add(core.KindMemberSet, room, who.User, &core.MemberSet{Role: role})
+	for want, role := range []engine.Role{engine.RoleNone, engine.RoleMember} {
+		h.add(engine.KindMemberSet, room, who.User, &engine.MemberSet{Role: role})
 		h.deliver(100)
 		a, err := inbox.ListActivity(t.Context(), h.Engine, who, "", 10)
 		h.Must(err)

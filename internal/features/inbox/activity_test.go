@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -32,7 +33,7 @@ func TestActivityBoundsItsRooms(t *testing.T) {
 	}
 	reply(roots[0])
 
-	a, err := n.Activity(t.Context(), ann, "", 10)
+	a, err := inbox.ListActivity(t.Context(), n.Engine, ann, "", 10)
 	if n.Must(err); len(a.Rooms) != most {
 		t.Fatalf("%d rooms, want %d", len(a.Rooms), most)
 	}
@@ -64,23 +65,23 @@ func TestBriefActivity(t *testing.T) {
 		if rng.IntN(2) == 0 {
 			n.Succeeds(n.MarkRead(t.Context(), ann, room, reply.ID))
 		}
-		whole, err1 := n.Activity(t.Context(), ann, "", 200)
+		whole, err1 := inbox.ListActivity(t.Context(), n.Engine, ann, "", 200)
 		brief, err2 := inbox.SelectActivity(t.Context(), n.Node.Engine, ann, "", 200, inbox.ActivityOptions{Brief: true})
 		n.Must(errors.Join(err1, err2))
 		rest := whole.Items[len(brief.Items):]
 		if !reflect.DeepEqual(brief.Items, whole.Items[:len(brief.Items)]) || !slices.Equal(brief.Rooms, whole.Rooms) ||
-			slices.ContainsFunc(rest, func(e engine.ActivityEntry) bool { return e.Unread }) {
+			slices.ContainsFunc(rest, func(e inbox.ActivityEntry) bool { return e.Unread }) {
 			t.Fatalf("step %d: the brief page is\n%+v\nof\n%+v", step, brief, whole)
 		}
 		if len(rest) > 0 {
-			next, err := n.Activity(t.Context(), ann, *brief.Next, 1)
+			next, err := inbox.ListActivity(t.Context(), n.Engine, ann, *brief.Next, 1)
 			if shorter++; err != nil || !reflect.DeepEqual(next.Items, rest[:1]) {
 				t.Fatalf("step %d: the next page has %+v, %v", step, next.Items, err)
 			}
 		}
 		for _, e := range whole.Items {
 			if e.Unread && !e.Message.ReplyTo.IsZero() && rng.IntN(4) == 0 {
-				n.Succeeds(n.ReadThread(t.Context(), ann, e.Message.Room, e.Message.ID))
+				n.Succeeds(seen.ReadThread(t.Context(), n.Engine, ann, e.Message.Room, e.Message.ID))
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
@@ -30,7 +30,7 @@ type filter struct {
 	state  string
 	unread bool
 	data   map[string]any
-	rooms  []core.ID
+	rooms  []engine.ID
 }
 
 func parseFilter(q url.Values) (f filter, err error) {
@@ -42,7 +42,7 @@ func parseFilter(q url.Values) (f filter, err error) {
 		return f, err
 	}
 	if q.Has("data") {
-		if data, err := core.CompactData(q.Get("data")); err != nil || json.Unmarshal([]byte(data), &f.data) != nil {
+		if data, err := engine.CompactData(q.Get("data")); err != nil || json.Unmarshal([]byte(data), &f.data) != nil {
 			return f, feature.Invalid("data", "malformed", `data must be a JSON object of at most 4 KiB, such as {"team":"billing"}`)
 		}
 	}
@@ -50,21 +50,21 @@ func parseFilter(q url.Values) (f filter, err error) {
 		return f, nil
 	}
 	for text := range strings.SplitSeq(q.Get("rooms"), ",") {
-		id, err := core.ParseID(text)
+		id, err := engine.ParseID(text)
 		if f.rooms = append(f.rooms, id); err != nil || len(f.rooms) > maxNamed {
 			return f, feature.Invalid("rooms", "malformed", fmt.Sprintf("rooms takes up to %d ids of rooms, separated by commas", maxNamed))
 		}
 	}
-	slices.SortFunc(f.rooms, core.ID.Compare)
+	slices.SortFunc(f.rooms, engine.ID.Compare)
 	f.rooms = slices.Compact(f.rooms)
 	return f, nil
 }
 
 // matches reports whether one of a user's rooms exists, and has the state, data and unread messages of the filter.
-func (f *filter) matches(e *core.Engine, user core.ID, m core.Membership) (bool, error) {
+func (f *filter) matches(e *engine.Engine, user engine.ID, m engine.Membership) (bool, error) {
 	r, err := e.Store().Room(m.Room)
 	if err != nil || f.state != "" && r.Archived != (f.state == stateClosed) || !f.matchesData(r.Data) {
-		return false, core.IgnoreNotFound(err)
+		return false, engine.IgnoreNotFound(err)
 	}
 	if !f.unread {
 		return true, nil
@@ -76,7 +76,7 @@ func (f *filter) matches(e *core.Engine, user core.ID, m core.Membership) (bool,
 	return view.Unread > 0, err
 }
 
-func (f *filter) matchesData(data core.AppData) bool {
+func (f *filter) matchesData(data engine.AppData) bool {
 	if len(f.data) == 0 {
 		return true
 	}

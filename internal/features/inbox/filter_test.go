@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -21,7 +21,7 @@ func TestFilterModel(t *testing.T) {
 	x.Must(err)
 	x.Do(feature.Call{Who: x.Root, Admin: true, Room: general}, "adminDeleteRoom", "")
 	type ticket struct {
-		id                      core.ID
+		id                      engine.ID
 		key                     string
 		closed, unread, billing bool
 	}
@@ -66,7 +66,7 @@ func TestFilterModel(t *testing.T) {
 		}
 	}
 	for _, query := range []url.Values{{"state": {"archived"}}, {"unread": {"yes"}}, {"data": {"team:billing"}}, {"data": {"[1]"}}, {"rooms": {"tea"}}} {
-		x.Refused(feature.Call{Who: x.Cyd, Query: query}, "getInbox", "", core.CodeInvalidField)
+		x.Refused(feature.Call{Who: x.Cyd, Query: query}, "getInbox", "", engine.CodeInvalidField)
 	}
 }
 
@@ -78,7 +78,7 @@ func keysIn(x *enginetest.Team, query string, limit int) (keys []string) {
 		var page struct{ Items []inbox.InboxEntry }
 		out, err := inbox.Feature.Operations[0].Serve(x.T.Context(), &c, nil)
 		text, _ := json.Marshal(out)
-		x.Must(core.FirstError(err, json.Unmarshal(text, &page)))
+		x.Must(engine.FirstError(err, json.Unmarshal(text, &page)))
 		for _, entry := range page.Items {
 			if keys = append(keys, entry.Key); len(entry.Others) != 2 {
 				x.T.Errorf("%s names %v, want Ann and Bob", entry.Key, entry.Others)

@@ -6,7 +6,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
@@ -20,32 +20,32 @@ const previewDepth = 1000
 
 // InboxEntry is a room in a user's inbox.
 type InboxEntry struct {
-	core.RoomView
+	engine.RoomView
 	Key string `json:"key,omitempty"` // the backend's own identifier
 	// LastMessage is the newest message that is neither deleted nor by a blocked user; absent if the last
 	// 1,000 have none.
-	LastMessage *core.Message `json:"last_message,omitempty"`
+	LastMessage *engine.Message `json:"last_message,omitempty"`
 	// ActiveAt is the time of the newest message that is not by a blocked user or, without one, of the
 	// room's creation.
-	ActiveAt core.Time `json:"active_at"`
+	ActiveAt engine.Time `json:"active_at"`
 	// Others are the other members of a direct room that has more than two, or up to 50 of a room with a key or
 	// in app mode.
-	Others []core.Member `json:"others,omitempty"`
+	Others []engine.Member `json:"others,omitempty"`
 	// Partner is the only other member of a direct or private room. In a private room of up to four
 	// members bots do not count, unless one is the only other member.
-	Partner *core.Member `json:"partner,omitempty"`
+	Partner *engine.Member `json:"partner,omitempty"`
 	// PartnerRead is the newest message that the partner has read.
-	PartnerRead core.ID `json:"partner_read,omitzero"`
+	PartnerRead engine.ID `json:"partner_read,omitzero"`
 }
 
 // List lists the caller's rooms, latest activity first. after and next are cursors; "" is the start
 // and the end. A room that gets a message moves to the first page, so later pages omit it. A page
 // of large entries is short.
-func List(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int) (entries []InboxEntry, next string, err error) {
+func List(ctx context.Context, e *engine.Engine, who *engine.Identity, after string, limit int) (entries []InboxEntry, next string, err error) {
 	return listFiltered(ctx, e, who, filter{}, after, limit)
 }
 
-func listFiltered(ctx context.Context, e *core.Engine, who *core.Identity, f filter, after string, limit int) (entries []InboxEntry, next string, err error) {
+func listFiltered(ctx context.Context, e *engine.Engine, who *engine.Identity, f filter, after string, limit int) (entries []InboxEntry, next string, err error) {
 	blocked, err := e.BlocksOf(who.User)
 	first := ranking{engine: e, user: who.User, blocked: blocked, filter: f, limit: max(limit, 1)}
 	if err == nil && after != "" {
@@ -71,14 +71,14 @@ func listFiltered(ctx context.Context, e *core.Engine, who *core.Identity, f fil
 		if err == nil {
 			entries, err = append(entries, entry), page.add(&entry, entry.LastMessage)
 		}
-		if core.IgnoreNotFound(err) != nil { // else deleted after the list was read
+		if engine.IgnoreNotFound(err) != nil { // else deleted after the list was read
 			return nil, "", err
 		}
 	}
 	return entries, next, nil
 }
 
-func inboxEntry(e *core.Engine, who *core.Identity, p inboxPlace, blocked core.BlockSet) (entry InboxEntry, err error) {
+func inboxEntry(e *engine.Engine, who *engine.Identity, p inboxPlace, blocked engine.BlockSet) (entry InboxEntry, err error) {
 	r, err := e.Store().Room(p.Room)
 	if err == nil {
 		entry.RoomView, err = e.ViewOf(r, p.Role, who.User)
@@ -87,11 +87,11 @@ func inboxEntry(e *core.Engine, who *core.Identity, p inboxPlace, blocked core.B
 		err = seen.Recount(e, who.User, &entry.RoomView)
 	}
 	if entry.ActiveAt = p.newest.Time(); err == nil && entry.Last != nil {
-		var before core.ID
+		var before engine.ID
 		if len(blocked) == 0 {
 			entry.ActiveAt = entry.Last.At
 		} else {
-			before = core.MakeID(p.newest.Stamp()+1, 0)
+			before = engine.MakeID(p.newest.Stamp()+1, 0)
 		}
 		entry.LastMessage, err = preview(e, r.ID, before, who.User, blocked)
 	}
@@ -105,22 +105,22 @@ func inboxEntry(e *core.Engine, who *core.Identity, p inboxPlace, blocked core.B
 }
 
 // addMembers sets Others, Partner and PartnerRead.
-func (entry *InboxEntry) addMembers(e *core.Engine, who *core.Identity) error {
-	personal, ofApp := core.IsPersonal(entry.Room), !entry.Direct && (entry.Key != "" || e.AppMode())
+func (entry *InboxEntry) addMembers(e *engine.Engine, who *engine.Identity) error {
+	personal, ofApp := engine.IsPersonal(entry.Room), !entry.Direct && (entry.Key != "" || e.AppMode())
 	if !personal && !ofApp {
 		return nil
 	}
-	limit := core.MaxDirect
+	limit := engine.MaxDirect
 	if !personal {
 		limit = maxOthers
 	}
-	others, _, err := rooms.Members(e, who, entry.ID, core.ID{}, limit)
-	others = slices.DeleteFunc(others, func(m core.Member) bool { return m.ID == who.User })
+	others, _, err := rooms.Members(e, who, entry.ID, engine.ID{}, limit)
+	others = slices.DeleteFunc(others, func(m engine.Member) bool { return m.ID == who.User })
 	if ofApp || entry.Direct && len(others) > 1 {
 		entry.Others = slices.Clone(others)
 	}
 	if !entry.Direct && len(others) > 1 {
-		others = slices.DeleteFunc(others, func(m core.Member) bool { return m.Bot })
+		others = slices.DeleteFunc(others, func(m engine.Member) bool { return m.Bot })
 	}
 	if err != nil || !personal || len(others) != 1 {
 		return err
@@ -132,9 +132,9 @@ func (entry *InboxEntry) addMembers(e *core.Engine, who *core.Identity) error {
 
 // preview returns the newest message of a room that is neither deleted nor by a blocked user, or nil.
 // before is that of Range.
-func preview(e *core.Engine, room, before, reader core.ID, blocked core.BlockSet) (*core.Message, error) {
-	r := core.Range{Before: before, Limit: 1}
-	for skipped := 0; skipped < previewDepth; r.Limit = min(4*r.Limit, core.MaxPage, previewDepth-skipped) {
+func preview(e *engine.Engine, room, before, reader engine.ID, blocked engine.BlockSet) (*engine.Message, error) {
+	r := engine.Range{Before: before, Limit: 1}
+	for skipped := 0; skipped < previewDepth; r.Limit = min(4*r.Limit, engine.MaxPage, previewDepth-skipped) {
 		page, err := e.Store().History(room, r, reader)
 		for _, m := range slices.Backward(page.Items) {
 			if !m.Deleted && !blocked.Has(m.User) {

@@ -9,14 +9,17 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
+	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // readInbox reads all pages.
-func readInbox(n *enginetest.API, who *engine.Identity, limit int) (all []engine.InboxEntry) {
+func readInbox(n *enginetest.API, who *engine.Identity, limit int) (all []inbox.InboxEntry) {
 	n.T.Helper()
 	for after := ""; ; {
-		page, next, err := n.Inbox(n.T.Context(), who, after, limit)
+		page, next, err := inbox.List(n.T.Context(), n.Engine, who, after, limit)
 		n.Must(err)
 		if all, after = append(all, page...), next; next == "" {
 			return all
@@ -35,18 +38,18 @@ func TestInboxModel(t *testing.T) {
 		bobRead  engine.ID
 		annRead  engine.ID
 	}
-	rooms := make([]*room, 12)
-	for i := range rooms {
-		rooms[i] = &room{id: n.AddRoom(fmt.Sprint("room", i), ann, bob)}
-		_, _, err := n.UpdateRoom(t.Context(), ann, rooms[i].id, engine.RoomChange{Private: new(true)})
+	all := make([]*room, 12)
+	for i := range all {
+		all[i] = &room{id: n.AddRoom(fmt.Sprint("room", i), ann, bob)}
+		_, _, err := rooms.UpdateRoom(t.Context(), n.Engine, ann, all[i].id, engine.RoomChange{Private: new(true)})
 		n.Must(err)
 		if i%2 == 0 {
-			n.AddBot(fmt.Sprint("robot", i), rooms[i].id)
+			n.AddBot(fmt.Sprint("robot", i), all[i].id)
 		}
-		rooms[i].messages = []engine.Message{n.AddPost(bob, rooms[i].id, "first")}
+		all[i].messages = []engine.Message{n.AddPost(bob, all[i].id, "first")}
 	}
 	for step := range 300 {
-		r := rooms[rng.IntN(len(rooms))]
+		r := all[rng.IntN(len(all))]
 		m := &r.messages[max(0, len(r.messages)-1-rng.IntN(3))]
 		var err error
 		switch op := rng.IntN(6); {
@@ -64,11 +67,11 @@ func TestInboxModel(t *testing.T) {
 		}
 		n.Must(err)
 
-		slices.SortFunc(rooms, func(a, b *room) int {
+		slices.SortFunc(all, func(a, b *room) int {
 			return b.messages[len(b.messages)-1].ID.Compare(a.messages[len(a.messages)-1].ID)
 		})
 		var got, want []string
-		for _, r := range rooms {
+		for _, r := range all {
 			preview, unread := "", 0
 			for _, m := range r.messages {
 				if !m.Deleted {
@@ -97,17 +100,17 @@ func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	ann, bob, cat := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat")
 	public := n.AddRoom("public", ann, bob)
-	pair, _, err := n.DirectRoom(t.Context(), ann, []engine.ID{bob.User})
+	pair, _, err := rooms.DirectRoom(t.Context(), n.Engine, ann, []engine.ID{bob.User})
 	n.Must(err)
-	group, _, err := n.DirectRoom(t.Context(), ann, []engine.ID{bob.User, cat.User})
+	group, _, err := rooms.DirectRoom(t.Context(), n.Engine, ann, []engine.ID{bob.User, cat.User})
 	n.Must(err)
 	m := n.AddPost(ann, pair.ID, "hello")
 	reader := n.AddClient(bob)
 	n.Must(reader.Session.MarkRead(pair.ID, m.ID)) // not stored yet
 
 	list := readInbox(n, ann, 1)
-	at := func(room engine.ID) engine.InboxEntry {
-		return list[slices.IndexFunc(list, func(e engine.InboxEntry) bool { return e.ID == room })]
+	at := func(room engine.ID) inbox.InboxEntry {
+		return list[slices.IndexFunc(list, func(e inbox.InboxEntry) bool { return e.ID == room })]
 	}
 	if e := list[0]; len(list) != 3 || e.ID != pair.ID || e.Partner.Username != "bob" || e.PartnerRead != m.ID || e.ActiveAt != m.At {
 		t.Errorf("first of %d: %+v", len(list), e)
@@ -118,7 +121,7 @@ func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 	if e := at(public); e.Partner != nil || e.Others != nil {
 		t.Errorf("the public room: %+v", e)
 	}
-	_, _, err = n.Inbox(t.Context(), ann, "AAAA", 10)
+	_, _, err = inbox.List(t.Context(), n.Engine, ann, "AAAA", 10)
 	enginetest.Refusal(t, err, engine.CodeInvalidField)
 	if got := engine.AsError(err).Fields; !slices.Equal(got, []engine.FieldError{{Field: "after", Code: "malformed"}}) {
 		t.Errorf("the refusal names %v", got)
@@ -133,8 +136,8 @@ func TestInboxLeavesOutBlockedUsers(t *testing.T) {
 	old, newer, spam := n.AddPost(ann, lobby, "old"), n.AddPost(ann, other, "newer"), n.AddPost(eve, lobby, "spam")
 	want := func(messages ...engine.Message) {
 		t.Helper()
-		entries := slices.DeleteFunc(readInbox(n, bob, 1), func(e engine.InboxEntry) bool { return e.Default })
-		if !slices.EqualFunc(entries, messages, func(e engine.InboxEntry, m engine.Message) bool {
+		entries := slices.DeleteFunc(readInbox(n, bob, 1), func(e inbox.InboxEntry) bool { return e.Default })
+		if !slices.EqualFunc(entries, messages, func(e inbox.InboxEntry, m engine.Message) bool {
 			return e.LastMessage.ID == m.ID && e.ActiveAt == m.At
 		}) {
 			t.Errorf("the inbox has %+v, want %+v", entries, messages)
@@ -142,9 +145,9 @@ func TestInboxLeavesOutBlockedUsers(t *testing.T) {
 	}
 	for range 2 {
 		want(spam, newer)
-		n.Succeeds(n.Block(t.Context(), bob, eve.User, true))
+		n.Succeeds(people.Block(t.Context(), n.Engine, bob, eve.User, true))
 		want(newer, old)
-		n.Succeeds(n.Block(t.Context(), bob, eve.User, false))
+		n.Succeeds(people.Block(t.Context(), n.Engine, bob, eve.User, false))
 	}
 }
 
@@ -158,12 +161,12 @@ func TestInboxPageIsBoundedInBytes(t *testing.T) {
 	}
 	all := 0
 	for after, more := "", true; more; more = after != "" {
-		entries, next, err := n.Inbox(t.Context(), bob, after, 50)
+		entries, next, err := inbox.List(t.Context(), n.Engine, bob, after, 50)
 		text, _ := json.Marshal(entries)
 		if n.Must(err); len(text) > 400<<10 {
 			t.Fatalf("a page has %d bytes", len(text))
 		}
-		all, after = all+len(slices.DeleteFunc(entries, func(e engine.InboxEntry) bool { return e.Default })), next
+		all, after = all+len(slices.DeleteFunc(entries, func(e inbox.InboxEntry) bool { return e.Default })), next
 	}
 	if all != 10 {
 		t.Errorf("the pages have %d rooms, want 10", all)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/features/seen"
@@ -30,15 +30,15 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 
 // inbox is a page of a user's rooms, latest activity first.
 type inbox struct {
-	Items []InboxEntry `json:"items"`
-	Next  *string      `json:"next" schema:"Cursor"`
-	Users []core.User  `json:"users,omitempty"` // who wrote the last messages, each once
+	Items []InboxEntry  `json:"items"`
+	Next  *string       `json:"next" schema:"Cursor"`
+	Users []engine.User `json:"users,omitempty"` // who wrote the last messages, each once
 	// People has those partners of direct rooms who have a profile or are inactive. Absent if the page has no such room, and in app mode.
 	People []profiles.Person `json:"people,omitzero"`
 }
 
 func partnerProfiles(c *feature.Call, entries []InboxEntry) ([]profiles.Person, error) {
-	var partners []core.Member
+	var partners []engine.Member
 	for _, entry := range entries {
 		if entry.Direct && entry.Partner != nil {
 			partners = append(partners, *entry.Partner)
@@ -66,10 +66,10 @@ func showInbox(ctx context.Context, c *feature.Call, _ feature.None) (out inbox,
 	}
 	for i := range entries {
 		m := entries[i].LastMessage
-		if m == nil || slices.ContainsFunc(out.Users, func(u core.User) bool { return u.ID == m.User }) {
+		if m == nil || slices.ContainsFunc(out.Users, func(u engine.User) bool { return u.ID == m.User }) {
 			continue
 		}
-		author, err := c.Engine.UsersIn(c.Who, m.Room, []core.ID{m.User})
+		author, err := c.Engine.UsersIn(c.Who, m.Room, []engine.ID{m.User})
 		if err != nil {
 			return out, err
 		}
@@ -109,7 +109,7 @@ func markRead(ctx context.Context, c *feature.Call, in readMark) (feature.None, 
 	return c.Done(c.Engine.MoveMarker(ctx, c.Who, c.Room, id, keepMark))
 }
 
-func showThread(_ context.Context, c *feature.Call, _ feature.None) (core.ThreadState, error) {
+func showThread(_ context.Context, c *feature.Call, _ feature.None) (engine.ThreadState, error) {
 	return seen.ThreadState(c.Engine, c.Who, c.Room, c.Message)
 }
 

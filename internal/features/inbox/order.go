@@ -5,7 +5,7 @@ import (
 	"encoding/base64"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // The inbox has no index by activity: one would cost every post a write for each member. A page reads the
@@ -14,9 +14,9 @@ import (
 
 // inboxPlace is where a room stands in an inbox, and the cursor after it.
 type inboxPlace struct {
-	newest   core.ID // the newest message, or the time of the room's creation
-	activity core.ID // the same, but no later than the room's archiving
-	core.Membership
+	newest   engine.ID // the newest message, or the time of the room's creation
+	activity engine.ID // the same, but no later than the room's archiving
+	engine.Membership
 }
 
 // compare sorts the latest activity first.
@@ -33,18 +33,18 @@ func (p inboxPlace) cursor() string {
 
 func parseInboxCursor(cursor string) (p inboxPlace, err error) {
 	b, err := base64.RawURLEncoding.DecodeString(cursor)
-	if err != nil || len(b) != 2*len(core.ID{}) {
-		return p, core.InvalidField("after", "malformed", "after must be next of the previous page of the inbox")
+	if err != nil || len(b) != 2*len(engine.ID{}) {
+		return p, engine.InvalidField("after", "malformed", "after must be next of the previous page of the inbox")
 	}
-	p.activity, p.Room = core.ID(b), core.ID(b[len(core.ID{}):])
+	p.activity, p.Room = engine.ID(b), engine.ID(b[len(engine.ID{}):])
 	return p, nil
 }
 
 // ranking collects the first rooms after a cursor that match a filter.
 type ranking struct {
-	engine  *core.Engine
-	user    core.ID
-	blocked core.BlockSet
+	engine  *engine.Engine
+	user    engine.ID
+	blocked engine.BlockSet
 	filter  filter
 	after   *inboxPlace // nil: from the start
 	limit   int
@@ -56,8 +56,8 @@ type ranking struct {
 func (r *ranking) run(ctx context.Context) error {
 	for _, room := range r.filter.rooms {
 		role, err := r.engine.Store().Role(room, r.user)
-		if role != core.RoleNone {
-			err = r.offer(core.Membership{Room: room, Role: role}, core.ID{})
+		if role != engine.RoleNone {
+			err = r.offer(engine.Membership{Room: room, Role: role}, engine.ID{})
 		}
 		if err != nil {
 			return err
@@ -67,12 +67,12 @@ func (r *ranking) run(ctx context.Context) error {
 		return nil
 	}
 	if r.filter.state != stateClosed {
-		err := r.engine.EachOpenRoomOf(ctx, r.user, func(m core.Membership) error { return r.offer(m, core.ID{}) })
+		err := r.engine.EachOpenRoomOf(ctx, r.user, func(m engine.Membership) error { return r.offer(m, engine.ID{}) })
 		if err != nil || r.filter.state == stateOpen {
 			return err
 		}
 	}
-	return r.engine.EachArchivedRoomOf(ctx, r.user, func(m core.Membership, archived core.ID) (bool, error) {
+	return r.engine.EachArchivedRoomOf(ctx, r.user, func(m engine.Membership, archived engine.ID) (bool, error) {
 		if r.more && archived.Compare(r.places[r.limit-1].activity) < 0 {
 			return false, nil
 		}
@@ -81,7 +81,7 @@ func (r *ranking) run(ctx context.Context) error {
 }
 
 // offer ranks a room. archived is the event that archived it, or zero.
-func (r *ranking) offer(m core.Membership, archived core.ID) error {
+func (r *ranking) offer(m engine.Membership, archived engine.ID) error {
 	activity, err := activityOf(r.engine, m.Room, r.user, r.blocked)
 	p := inboxPlace{activity, activity, m}
 	if !archived.IsZero() && archived.Compare(activity) < 0 { // a post that raced with the archiving
@@ -103,7 +103,7 @@ func (r *ranking) offer(m core.Membership, archived core.ID) error {
 	return nil
 }
 
-func activityOf(e *core.Engine, room, reader core.ID, blocked core.BlockSet) (last core.ID, err error) {
+func activityOf(e *engine.Engine, room, reader engine.ID, blocked engine.BlockSet) (last engine.ID, err error) {
 	if len(blocked) > 0 {
 		last, err = e.Store().LastFor(room, reader)
 	} else {
@@ -113,5 +113,5 @@ func activityOf(e *core.Engine, room, reader core.ID, blocked core.BlockSet) (la
 		return last, err
 	}
 	made, err := e.Store().RoomMade(room)
-	return core.MakeID(core.StampAt(made.Std()), 0), core.IgnoreNotFound(err)
+	return engine.MakeID(engine.StampAt(made.Std()), 0), engine.IgnoreNotFound(err)
 }

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -32,10 +32,10 @@ func invalidButtons(reason string) error {
 
 // Check returns why a message cannot have the button.
 func (b Button) Check() error {
-	err := core.FirstError(core.CheckText("label", b.Label, 0, maxLabel), core.CheckText("value", b.Value, 0, maxValue), core.CheckText("url", b.URL, 0, maxURL))
+	err := engine.FirstError(engine.CheckText("label", b.Label, 0, maxLabel), engine.CheckText("value", b.Value, 0, maxValue), engine.CheckText("url", b.URL, 0, maxURL))
 	switch {
 	case err != nil:
-		return invalidButtons(core.AsError(err).Message)
+		return invalidButtons(engine.AsError(err).Message)
 	case strings.TrimSpace(b.Label) == "" || (b.Value == "") == (b.URL == ""):
 		return invalidButtons("a button needs a label, and either a value or a url, as strings")
 	case b.Style != "" && b.Style != "primary" && b.Style != "danger":
@@ -81,7 +81,7 @@ func buttonsIn(data string) (buttons []Button, err error) {
 	return buttons, nil
 }
 
-func checkData(e *core.Engine, author core.ID, data string) error {
+func checkData(e *engine.Engine, author engine.ID, data string) error {
 	if buttons, err := buttonsIn(data); len(buttons) == 0 {
 		return err
 	}
@@ -92,10 +92,10 @@ func checkData(e *core.Engine, author core.ID, data string) error {
 	return requireBot(e, author)
 }
 
-var errPerson = &core.Error{Code: core.CodeForbidden, Message: "only bots have buttons and commands"}
+var errPerson = &engine.Error{Code: engine.CodeForbidden, Message: "only bots have buttons and commands"}
 
-func requireBot(e *core.Engine, user core.ID) error {
-	if user == core.SystemUserID { // its first message creates the account
+func requireBot(e *engine.Engine, user engine.ID) error {
+	if user == engine.SystemUserID { // its first message creates the account
 		return nil
 	}
 	u, err := e.Store().User(user)

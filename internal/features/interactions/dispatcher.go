@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 	"github.com/klatch-chat/klatch/internal/lib/recent"
@@ -28,9 +28,9 @@ const (
 
 // outcome is the end of an attempt.
 type outcome struct {
-	Body    string  `json:"body,omitempty"`
-	Failure string  `json:"failure,omitempty"` // a key of failures; "" if the bot has answered
-	Bot     core.ID `json:"bot,omitzero"`      // if set, it counts only for an attempt of this bot
+	Body    string    `json:"body,omitempty"`
+	Failure string    `json:"failure,omitempty"` // a key of failures; "" if the bot has answered
+	Bot     engine.ID `json:"bot,omitzero"`      // if set, it counts only for an attempt of this bot
 }
 
 const offline, timeout, failed, busy = "offline", "timeout", "failed", "busy"
@@ -40,12 +40,12 @@ var failures = map[string]error{
 	offline: conflict("bot", offline, "the bot is not connected, and has no webhook for this room"),
 	timeout: conflict("bot", timeout, fmt.Sprintf("the bot did not answer within %s", answerTimeout)),
 	failed:  conflict("bot", failed, "the bot could not handle this"),
-	busy:    &core.Error{Code: core.CodeRateLimited, Message: "too many presses and commands are waiting for an answer", RetryAfter: time.Second},
+	busy:    &engine.Error{Code: engine.CodeRateLimited, Message: "too many presses and commands are waiting for an answer", RetryAfter: time.Second},
 }
 
 // attempt is an interaction whose user is on this node.
 type attempt struct {
-	bot      core.ID
+	bot      engine.ID
 	offers   chan string  // the first node that has a listener
 	outcomes chan outcome // the first one counts
 
@@ -66,48 +66,48 @@ func (a *attempt) wait(ctx context.Context) (BotAnswer, error) {
 // dispatcher has the attempts and the listeners of one node. It needs no goroutine: each attempt runs on
 // that of its first request.
 type dispatcher struct {
-	engine   *core.Engine
+	engine   *engine.Engine
 	node     string // random
-	answered *recent.Map[core.ID, *attempt]
-	warnings *ratelimit.Limiter[core.ID] // by bot
+	answered *recent.Map[engine.ID, *attempt]
+	warnings *ratelimit.Limiter[engine.ID] // by bot
 
 	mu            sync.Mutex
-	waiting       map[core.ID]*attempt
+	waiting       map[engine.ID]*attempt
 	byUser, byBot counts
-	listeners     map[core.ID][]*Listener // by bot; the slices are replaced, never changed
+	listeners     map[engine.ID][]*Listener // by bot; the slices are replaced, never changed
 }
 
-type counts map[core.ID]int
+type counts map[engine.ID]int
 
-func (c counts) add(id core.ID, n int) {
+func (c counts) add(id engine.ID, n int) {
 	if c[id] += n; c[id] == 0 {
 		delete(c, id)
 	}
 }
 
-func dispatcherOf(e *core.Engine) *dispatcher {
-	slot := core.Slot[dispatcher](e)
+func dispatcherOf(e *engine.Engine) *dispatcher {
+	slot := engine.Slot[dispatcher](e)
 	if slot.Load() == nil {
 		d := &dispatcher{
-			engine: e, node: rand.Text(), answered: recent.New[core.ID, *attempt](keptAnswers),
-			warnings: ratelimit.NewLimiter[core.ID](ratelimit.Rate{PerSecond: .1, Burst: 1}, time.Now),
-			waiting:  map[core.ID]*attempt{}, byUser: counts{}, byBot: counts{}, listeners: map[core.ID][]*Listener{},
+			engine: e, node: rand.Text(), answered: recent.New[engine.ID, *attempt](keptAnswers),
+			warnings: ratelimit.NewLimiter[engine.ID](ratelimit.Rate{PerSecond: .1, Burst: 1}, time.Now),
+			waiting:  map[engine.ID]*attempt{}, byUser: counts{}, byBot: counts{}, listeners: map[engine.ID][]*Listener{},
 		}
 		if slot.CompareAndSwap(nil, d) {
-			core.Slot[func(*core.SignalNotice)](e).Store(new(d.receive))
+			engine.Slot[func(*engine.SignalNotice)](e).Store(new(d.receive))
 		}
 	}
 	return slot.Load()
 }
 
 // find returns the attempt with an ID that waits or has succeeded; nil if there is none.
-func (d *dispatcher) find(id core.ID) *attempt {
+func (d *dispatcher) find(id engine.ID) *attempt {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.findLocked(id)
 }
 
-func (d *dispatcher) findLocked(id core.ID) *attempt {
+func (d *dispatcher) findLocked(id engine.ID) *attempt {
 	if a, ok := d.answered.Get(id); ok {
 		return a
 	}
@@ -115,7 +115,7 @@ func (d *dispatcher) findLocked(id core.ID) *attempt {
 }
 
 // ask returns the bot's answer.
-func (d *dispatcher) ask(ctx context.Context, i *Interaction, room core.Room) (BotAnswer, error) {
+func (d *dispatcher) ask(ctx context.Context, i *Interaction, room engine.Room) (BotAnswer, error) {
 	a, isNew := d.begin(i)
 	if a == nil {
 		return BotAnswer{}, failures[busy]
@@ -135,7 +135,7 @@ func (d *dispatcher) ask(ctx context.Context, i *Interaction, room core.Room) (B
 		o = d.askListener(ctx, a, i)
 	}
 	if o.Failure != "" {
-		err = core.FirstError(failures[o.Failure], failures[failed]) // a newer node may know more
+		err = engine.FirstError(failures[o.Failure], failures[failed]) // a newer node may know more
 	}
 	a.answer, a.err = BotAnswer{i.ID, i.Bot, o.Body}, err
 	return a.answer, a.err
@@ -198,7 +198,7 @@ func (d *dispatcher) handOver(a *attempt, i *Interaction) bool {
 }
 
 // settle passes an outcome to its attempt on this node and, with remote, on the others.
-func (d *dispatcher) settle(id core.ID, o outcome, remote bool) {
+func (d *dispatcher) settle(id engine.ID, o outcome, remote bool) {
 	if a := d.find(id); a != nil && (o.Bot.IsZero() || o.Bot == a.bot) {
 		trySend(a.outcomes, o)
 	}

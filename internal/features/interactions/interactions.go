@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -37,15 +37,15 @@ var Feature = feature.Feature{
 
 // Interaction is a press or a command, as its bot receives it.
 type Interaction struct {
-	ID      core.ID         `json:"id"`  // the same for a repeat; it contains no time
-	Bot     core.ID         `json:"bot"` // the system account for a system message
-	Room    core.ID         `json:"room"`
+	ID      engine.ID       `json:"id"`  // the same for a repeat; it contains no time
+	Bot     engine.ID       `json:"bot"` // the system account for a system message
+	Room    engine.ID       `json:"room"`
 	RoomKey string          `json:"room_key,omitempty"`
 	User    InteractionUser `json:"user"`
-	Thread  core.ID         `json:"thread,omitzero"` // the root of the thread that has the message, or in which the command was typed
+	Thread  engine.ID       `json:"thread,omitzero"` // the root of the thread that has the message, or in which the command was typed
 
 	Button  string          `json:"button,omitempty"`        // the value of the pressed button
-	Message core.ID         `json:"message,omitzero"`        // the message that has it
+	Message engine.ID       `json:"message,omitzero"`        // the message that has it
 	Data    json.RawMessage `json:"data,omitempty,omitzero"` // of that message
 
 	Command string `json:"command,omitempty"` // the name of the command
@@ -54,15 +54,15 @@ type Interaction struct {
 
 // InteractionUser is the user who has pressed a button or run a command.
 type InteractionUser struct {
-	core.User
+	engine.User
 	Subject string `json:"sub,omitempty"` // of their JWTs; without --show-subjects only for webhooks, and bots that are administrators
 }
 
 // BotAnswer is a bot's answer to a press or a command.
 type BotAnswer struct {
-	ID   core.ID `json:"id"` // of the interaction
-	Bot  core.ID `json:"bot"`
-	Body string  `json:"body,omitempty"` // Markdown for this user alone; it is not stored
+	ID   engine.ID `json:"id"` // of the interaction
+	Bot  engine.ID `json:"bot"`
+	Body string    `json:"body,omitempty"` // Markdown for this user alone; it is not stored
 }
 
 // ButtonPress names a button of a message.
@@ -78,48 +78,48 @@ type ButtonPress struct {
 const maxNonce = 64
 
 func conflict(field, code, message string) error {
-	return &core.Error{Code: core.CodeConflict, Message: message, Fields: []core.FieldError{{Field: field, Code: code}}}
+	return &engine.Error{Code: engine.CodeConflict, Message: message, Fields: []engine.FieldError{{Field: field, Code: code}}}
 }
 
 var (
 	errNoButton = conflict("value", "unknown", "the message does not have this button now")
 	errStale    = conflict("version", "stale", "the message has changed: show its new version, and let the user press again")
 	errBotGone  = conflict("bot", "gone", "the bot is no longer in this room, or is disabled")
-	errBlocking = &core.Error{Code: core.CodeForbidden, Message: "you block this bot"}
+	errBlocking = &engine.Error{Code: engine.CodeForbidden, Message: "you block this bot"}
 )
 
 // idOf derives an ID from the whole request, so that no other user or request can have it.
-func idOf(c *feature.Call, nonce string, request ...string) core.ID {
-	return core.DerivedID("interaction", fmt.Sprintf("%s %s %s %q %q", c.Who.User, c.Room, c.Message, cmp.Or(nonce, rand.Text()), request))
+func idOf(c *feature.Call, nonce string, request ...string) engine.ID {
+	return engine.DerivedID("interaction", fmt.Sprintf("%s %s %s %q %q", c.Who.User, c.Room, c.Message, cmp.Or(nonce, rand.Text()), request))
 }
 
 func press(ctx context.Context, c *feature.Call, in ButtonPress) (BotAnswer, error) {
-	if err := core.FirstError(core.CheckText("value", in.Value, 1, maxValue), core.CheckText("nonce", in.Nonce, 0, maxNonce)); err != nil {
+	if err := engine.FirstError(engine.CheckText("value", in.Value, 1, maxValue), engine.CheckText("nonce", in.Nonce, 0, maxNonce)); err != nil {
 		return BotAnswer{}, err
 	}
 	if in.Version != nil && len(in.Version.Data) == 0 {
 		return BotAnswer{}, feature.Invalid("version", "malformed", "version needs the body and the data of the message")
 	}
 	// As with a reaction, the members of an announcement room may.
-	return interact(ctx, c, idOf(c, in.Nonce, in.Value), core.Right(core.ActReact), func() (*Interaction, error) {
+	return interact(ctx, c, idOf(c, in.Nonce, in.Value), engine.Right(engine.ActReact), func() (*Interaction, error) {
 		m, err := c.ReadMessage()
 		if err != nil {
 			return nil, err
 		}
 		buttons, _ := buttonsIn(string(m.Data)) // invalid ones do not count
-		if m.Stream == core.StreamOpen || !slices.ContainsFunc(buttons, func(b Button) bool { return b.Value == in.Value }) {
+		if m.Stream == engine.StreamOpen || !slices.ContainsFunc(buttons, func(b Button) bool { return b.Value == in.Value }) {
 			return nil, errNoButton
 		}
 		if in.Version != nil && in.Version.isStale(m, in.Value) {
 			return nil, errStale
 		}
 		i := &Interaction{Bot: m.User, Thread: m.ReplyTo, Button: in.Value, Message: m.ID, Data: m.Data}
-		return i, core.FirstError(requireBot(c.Engine, m.User), reachable(c, m.User))
+		return i, engine.FirstError(requireBot(c.Engine, m.User), reachable(c, m.User))
 	})
 }
 
 // interact passes the result of describe to its bot, if the caller has a right in the room.
-func interact(ctx context.Context, c *feature.Call, id core.ID, right core.Right, describe func() (*Interaction, error)) (BotAnswer, error) {
+func interact(ctx context.Context, c *feature.Call, id engine.ID, right engine.Right, describe func() (*Interaction, error)) (BotAnswer, error) {
 	defer func() { c.Receipt.Position = c.Engine.Position() }()
 	d := dispatcherOf(c.Engine)
 	if a := d.find(id); a != nil { // before the checks: the bot may have changed the message, or archived the room
@@ -129,14 +129,14 @@ func interact(ctx context.Context, c *feature.Call, id core.ID, right core.Right
 		return BotAnswer{}, err
 	}
 	i, err := describe()
-	if err == errNoButton || err == errStale || err == errNoCommand || errors.Is(err, core.ErrNotFound) {
+	if err == errNoButton || err == errStale || err == errNoCommand || errors.Is(err, engine.ErrNotFound) {
 		c.Engine.CatchUp(ctx) // the user may have seen it on another node
 		i, err = describe()
 	}
 	if err != nil {
 		return BotAnswer{}, err
 	}
-	details, err := c.Engine.Details(core.Message{Room: c.Room, User: c.Who.User})
+	details, err := c.Engine.Details(engine.Message{Room: c.Room, User: c.Who.User})
 	if err != nil {
 		return BotAnswer{}, err
 	}
@@ -144,25 +144,25 @@ func interact(ctx context.Context, c *feature.Call, id core.ID, right core.Right
 	return d.ask(ctx, i, details.InRoom)
 }
 
-// reachable returns why the caller cannot use a bot in their room. Unless the store fails, that is a *core.Error.
-func reachable(c *feature.Call, bot core.ID) error {
-	if bot == core.SystemUserID {
+// reachable returns why the caller cannot use a bot in their room. Unless the store fails, that is a *engine.Error.
+func reachable(c *feature.Call, bot engine.ID) error {
+	if bot == engine.SystemUserID {
 		return nil
 	}
 	e := c.Engine
 	role, err := e.Store().Role(c.Room, bot)
-	if err != nil || role == core.RoleNone {
-		return core.FirstError(err, errBotGone)
+	if err != nil || role == engine.RoleNone {
+		return engine.FirstError(err, errBotGone)
 	}
-	if err := core.FirstError(e.CheckAccount(bot), core.RefuseBanned(e.Store(), c.Room, bot, errBotGone)); isRefusal(err) {
+	if err := engine.FirstError(e.CheckAccount(bot), engine.RefuseBanned(e.Store(), c.Room, bot, errBotGone)); isRefusal(err) {
 		return errBotGone
 	} else if err != nil {
 		return err
 	}
 	if blocked, err := e.Store().Blocked(c.Who.User, bot); err != nil || blocked {
-		return core.FirstError(err, errBlocking)
+		return engine.FirstError(err, errBlocking)
 	}
 	return e.Accepts(bot, c.Who.User)
 }
 
-func isRefusal(err error) bool { return err != nil && core.AsError(err).Code != core.CodeInternal }
+func isRefusal(err error) bool { return err != nil && engine.AsError(err).Code != engine.CodeInternal }

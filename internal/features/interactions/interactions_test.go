@@ -10,10 +10,13 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/interactions"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -23,14 +26,14 @@ const yesButton = `{"klatch":{"buttons":[{"label":"Yes","value":"yes"}]}}`
 type shop struct {
 	*enginetest.Node
 	t             *testing.T
-	ann, bob, bot *core.Identity
-	room, message core.ID
+	ann, bob, bot *engine.Identity
+	room, message engine.ID
 }
 
 // inShop runs a test with a fake clock.
-func inShop(t *testing.T, test func(*shop)) { inShopWith(t, core.Config{}, test) }
+func inShop(t *testing.T, test func(*shop)) { inShopWith(t, engine.Config{}, test) }
 
-func inShopWith(t *testing.T, config core.Config, test func(*shop)) {
+func inShopWith(t *testing.T, config engine.Config, test func(*shop)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := &shop{Node: enginetest.Open(t, config), t: t}
@@ -38,13 +41,13 @@ func inShopWith(t *testing.T, config core.Config, test func(*shop)) {
 		s.ann, s.bob = s.AddUser("ann"), s.AddUser("bob")
 		s.room = s.AddRoom("shop", s.bob, s.ann)
 		s.bot = s.AddBot("robot", s.room)
-		s.post(s.bot, core.NewMessage{Data: yesButton})
+		s.post(s.bot, engine.NewMessage{Data: yesButton})
 		test(s)
 	})
 }
 
 // post replaces the shop's message.
-func (s *shop) post(who *core.Identity, n core.NewMessage) {
+func (s *shop) post(who *engine.Identity, n engine.NewMessage) {
 	n.Room, n.Body = s.room, "Tea?"
 	m, _, err := s.Post(s.t.Context(), who, n)
 	s.Must(err)
@@ -52,7 +55,7 @@ func (s *shop) post(who *core.Identity, n core.NewMessage) {
 }
 
 // call runs an operation. about is the user in its path.
-func (s *shop) call(who *core.Identity, id, input string, about core.ID) (any, error) {
+func (s *shop) call(who *engine.Identity, id, input string, about engine.ID) (any, error) {
 	all := features.Operations()
 	op := all[slices.IndexFunc(all, func(op feature.Operation) bool { return op.ID == id })]
 	c := &feature.Call{Engine: s.Engine, Who: who, Admin: who.Operator, Room: s.room, Message: s.message, User: about, Audit: func(any) {},
@@ -61,8 +64,8 @@ func (s *shop) call(who *core.Identity, id, input string, about core.ID) (any, e
 }
 
 // ask returns the body of the answer, or the error's most specific code.
-func (s *shop) ask(who *core.Identity, id, input string) string {
-	out, err := s.call(who, id, input, core.ID{})
+func (s *shop) ask(who *engine.Identity, id, input string) string {
+	out, err := s.call(who, id, input, engine.ID{})
 	if err != nil {
 		return codeOf(err)
 	}
@@ -71,13 +74,13 @@ func (s *shop) ask(who *core.Identity, id, input string) string {
 }
 
 func codeOf(err error) string {
-	if e := core.AsError(err); len(e.Fields) > 0 {
+	if e := engine.AsError(err); len(e.Fields) > 0 {
 		return e.Fields[0].Code
 	}
-	return string(core.AsError(err).Code)
+	return string(engine.AsError(err).Code)
 }
 
-func (s *shop) press(who *core.Identity, nonce string) string {
+func (s *shop) press(who *engine.Identity, nonce string) string {
 	return s.ask(who, "pressButton", fmt.Sprintf(`{"value":"yes","nonce":%q}`, nonce))
 }
 
@@ -95,7 +98,7 @@ type replica struct {
 }
 
 // listen adds a replica that answers at once, unless its answer is empty.
-func (s *shop) listen(who *core.Identity, answer string) *replica {
+func (s *shop) listen(who *engine.Identity, answer string) *replica {
 	r, ready := &replica{received: make(chan interactions.Interaction, 2000)}, make(chan struct{})
 	r.Listener = interactions.Listen(s.Engine, who, func(n *interactions.InteractionNotice) bool {
 		<-ready
@@ -107,15 +110,15 @@ func (s *shop) listen(who *core.Identity, answer string) *replica {
 }
 
 // start presses the button, and returns once that waits.
-func (s *shop) start(who *core.Identity, nonce string) <-chan string {
+func (s *shop) start(who *engine.Identity, nonce string) <-chan string {
 	result := make(chan string, 1)
 	go func() { result <- s.press(who, nonce) }()
 	synctest.Wait()
 	return result
 }
 
-func (s *shop) setData(data core.AppData) {
-	s.Succeeds(s.AdminChangeMessage(s.t.Context(), core.TheOperator, s.message, core.MessageChange{Data: data}))
+func (s *shop) setData(data engine.AppData) {
+	s.Succeeds(s.AdminChangeMessage(s.t.Context(), engine.TheOperator, s.message, engine.MessageChange{Data: data}))
 }
 
 func TestEachPressIsChecked(t *testing.T) {
@@ -126,22 +129,26 @@ func TestEachPressIsChecked(t *testing.T) {
 		"removed button":  {"unknown", func(s *shop) { s.setData("null") }},
 		"other button":    {"unknown", func(s *shop) { s.setData(`{"klatch":{"buttons":[{"label":"yes","value":"no"}]}}`) }},
 		"deleted message": {"not_found", func(s *shop) { s.Succeeds(s.Delete(s.t.Context(), s.bot, s.room, s.message)) }},
-		"open stream":     {"unknown", func(s *shop) { s.post(s.bot, core.NewMessage{Data: yesButton, Stream: true}) }},
+		"open stream":     {"unknown", func(s *shop) { s.post(s.bot, engine.NewMessage{Data: yesButton, Stream: true}) }},
 		"finished stream": {"done", func(s *shop) {
-			s.post(s.bot, core.NewMessage{Stream: true})
-			_, _, err := s.Finish(s.t.Context(), s.bot, s.room, s.message, core.MessageChange{Data: yesButton}, nil)
+			s.post(s.bot, engine.NewMessage{Stream: true})
+			_, _, err := s.Finish(s.t.Context(), s.bot, s.room, s.message, engine.MessageChange{Data: yesButton}, nil)
 			s.Must(err)
 		}},
-		"archived room":     {"conflict", func(s *shop) { s.Succeeds(s.Facade().ArchiveRoom(s.t.Context(), core.TheOperator, s.room, true)) }},
+		"archived room": {"conflict", func(s *shop) {
+			s.Succeeds(roomadmin.ArchiveRoom(s.t.Context(), s.Engine, engine.TheOperator, s.room, true))
+		}},
 		"announcement room": {"done", func(s *shop) { s.want(s.ask(s.bob, "setRoomRules", `{"announcement":true}`), "") }},
 		"banned user":       {"forbidden", func(s *shop) { s.want(s.ask(s.bob, "banFromRoom", `{"user":"ann"}`), "") }},
-		"removed bot":       {"gone", func(s *shop) { s.Succeeds(s.Facade().RemoveMember(s.t.Context(), s.bob, s.room, s.bot.User)) }},
-		"banned bot":        {"gone", func(s *shop) { s.Succeeds(s.Facade().Ban(s.t.Context(), core.TheOperator, core.Ban{User: s.bot.User})) }},
-		"blocked bot":       {"forbidden", func(s *shop) { s.Succeeds(s.call(s.ann, "block", "", s.bot.User)) }},
-		"blocked user":      {"forbidden", func(s *shop) { s.Succeeds(s.call(s.bot, "block", "", s.ann.User)) }},
+		"removed bot":       {"gone", func(s *shop) { s.Succeeds(rooms.RemoveMember(s.t.Context(), s.Engine, s.bob, s.room, s.bot.User)) }},
+		"banned bot": {"gone", func(s *shop) {
+			s.Succeeds(bans.Ban(s.t.Context(), s.Engine, engine.TheOperator, engine.Ban{User: s.bot.User}))
+		}},
+		"blocked bot":  {"forbidden", func(s *shop) { s.Succeeds(s.call(s.ann, "block", "", s.bot.User)) }},
+		"blocked user": {"forbidden", func(s *shop) { s.Succeeds(s.call(s.bot, "block", "", s.ann.User)) }},
 		"a person's buttons from an older node": {"forbidden", func(s *shop) {
 			feature.CheckEdits(s.Engine)
-			s.post(s.bob, core.NewMessage{Data: yesButton})
+			s.post(s.bob, engine.NewMessage{Data: yesButton})
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -162,7 +169,7 @@ func TestPressOfAVersion(t *testing.T) {
 		shown  = `{"klatch":{"buttons":[{"label":"Pay 10 €","value":"pay"}]},"order":9007199254740992,"price":10}` // decoded, and encoded again
 	)
 	replace := func(old, with string) func(*shop) {
-		return func(s *shop) { s.setData(core.AppData(strings.Replace(stored, old, with, 1))) }
+		return func(s *shop) { s.setData(engine.AppData(strings.Replace(stored, old, with, 1))) }
 	}
 	for name, c := range map[string]struct {
 		want   string
@@ -175,9 +182,9 @@ func TestPressOfAVersion(t *testing.T) {
 			_, _, err := s.Edit(s.t.Context(), s.bot, s.room, s.message, "Champagne?")
 			s.Must(err)
 		}},
-		"reaction": {"done", func(s *shop) { s.Succeeds(s.Facade().React(s.t.Context(), s.bob, s.room, s.message, "👍", false)) }},
+		"reaction": {"done", func(s *shop) { s.Succeeds(s.Engine.React(s.t.Context(), s.bob, s.room, s.message, "👍", false)) }},
 		"reply": {"done", func(s *shop) {
-			_, _, err := s.Post(s.t.Context(), s.bob, core.NewMessage{Room: s.room, Body: "Cheap", ReplyTo: s.message})
+			_, _, err := s.Post(s.t.Context(), s.bob, engine.NewMessage{Room: s.room, Body: "Cheap", ReplyTo: s.message})
 			s.Must(err)
 		}},
 	} {
@@ -203,24 +210,26 @@ func TestPressOfAVersion(t *testing.T) {
 
 // peerAhead is another node, whose change arrives only when this one catches up.
 type peerAhead struct {
-	core.Peers
+	engine.Peers
 	change func()
 }
 
-func (*peerAhead) Published([]*core.Event)                           {}
-func (*peerAhead) Accepting() error                                  { return nil }
-func (*peerAhead) Await(_ uint64, done func(core.Durability, error)) { done(core.DurableLocal, nil) }
+func (*peerAhead) Published([]*engine.Event) {}
+func (*peerAhead) Accepting() error          { return nil }
+func (*peerAhead) Await(_ uint64, done func(engine.Durability, error)) {
+	done(engine.DurableLocal, nil)
+}
 
-func (p *peerAhead) Latest(context.Context) (core.Position, bool) {
+func (p *peerAhead) Latest(context.Context) (engine.Position, bool) {
 	p.change()
-	return core.Position{}, true
+	return engine.Position{}, true
 }
 
 func TestPressOfAVersionFromAnotherNode(t *testing.T) {
 	peer := &peerAhead{change: func() {}}
-	inShopWith(t, core.Config{Peers: peer}, func(s *shop) {
+	inShopWith(t, engine.Config{Peers: peer}, func(s *shop) {
 		newer := strings.Replace(yesButton, "Yes", "Yes, please", 1)
-		peer.change = func() { s.setData(core.AppData(newer)) }
+		peer.change = func() { s.setData(engine.AppData(newer)) }
 		s.listen(s.bot, "done")
 		s.want(s.ask(s.ann, "pressButton", `{"value":"yes","version":{"body":"Tea?","data":`+newer+`}}`), "done")
 	})
@@ -228,12 +237,12 @@ func TestPressOfAVersionFromAnotherNode(t *testing.T) {
 
 func TestPeopleHaveNoButtons(t *testing.T) {
 	inShop(t, func(s *shop) {
-		ctx, change := s.t.Context(), core.MessageChange{Data: yesButton}
-		s.post(s.ann, core.NewMessage{Stream: true})
-		_, _, posted := s.Post(ctx, s.ann, core.NewMessage{Room: s.room, Body: "Tea?", Data: yesButton})
+		ctx, change := s.t.Context(), engine.MessageChange{Data: yesButton}
+		s.post(s.ann, engine.NewMessage{Stream: true})
+		_, _, posted := s.Post(ctx, s.ann, engine.NewMessage{Room: s.room, Body: "Tea?", Data: yesButton})
 		_, _, edited := s.ChangeMessage(ctx, s.ann, s.room, s.message, change)
 		_, _, finished := s.Finish(ctx, s.ann, s.room, s.message, change, nil)
-		_, managed := s.AdminChangeMessage(ctx, core.TheOperator, s.message, change)
+		_, managed := s.AdminChangeMessage(ctx, engine.TheOperator, s.message, change)
 		for _, err := range []error{posted, edited, finished, managed} {
 			s.want(codeOf(err), "forbidden")
 		}
@@ -250,7 +259,7 @@ func TestRepeats(t *testing.T) {
 		s.want(bobs.User.ID, s.bob.User)
 		s.Must(s.listen(s.AddBot("other", s.room), "").Answer(repeat.ID, "from another bot", false))
 		s.setData("null")
-		s.Must(core.FirstError(r.Answer(repeat.ID, "for Ann", false), r.Answer(bobs.ID, "for Bob", false)))
+		s.Must(engine.FirstError(r.Answer(repeat.ID, "for Ann", false), r.Answer(bobs.ID, "for Bob", false)))
 		s.want([4]string{<-first, <-second, <-other, s.press(s.ann, "1")}, [4]string{"for Ann", "for Ann", "for Bob", "for Ann"})
 		s.want(len(r.received), 0)
 	})
@@ -286,8 +295,8 @@ func TestFailingBot(t *testing.T) {
 
 func TestOneValidReplicaReceives(t *testing.T) {
 	inShop(t, func(s *shop) {
-		s.listen((&core.Claims{User: s.bot.User, Scope: &core.TokenScope{Rooms: []core.ID{s.AddRoom("other", s.bob)}}}).Identity(), "elsewhere")
-		s.listen(&core.Identity{User: s.bot.User, Expires: s.Now()}, "expired")
+		s.listen((&engine.Claims{User: s.bot.User, Scope: &engine.TokenScope{Rooms: []engine.ID{s.AddRoom("other", s.bob)}}}).Identity(), "elsewhere")
+		s.listen(&engine.Identity{User: s.bot.User, Expires: s.Now()}, "expired")
 		a, b := s.listen(s.bot, "done"), s.listen(s.bot, "done")
 		for range 200 {
 			s.want(s.press(s.ann, ""), "done")
@@ -300,7 +309,7 @@ func TestOneValidReplicaReceives(t *testing.T) {
 // 10,000 presses at once store nothing, reach no member, and leave room for other bots.
 func TestCrowdOfPresses(t *testing.T) {
 	inShop(t, func(s *shop) {
-		var crowd []*core.Identity
+		var crowd []*engine.Identity
 		for i := range 40 {
 			crowd = append(crowd, s.AddBot(fmt.Sprint("member", i), s.room))
 		}
@@ -329,14 +338,14 @@ func TestCrowdOfPresses(t *testing.T) {
 func TestCommands(t *testing.T) {
 	inShop(t, func(s *shop) {
 		second, outside := s.AddBot("second", s.room), s.AddBot("outside")
-		for _, bot := range []*core.Identity{s.bot, second, outside} {
+		for _, bot := range []*engine.Identity{s.bot, second, outside} {
 			s.want(s.ask(bot, "setCommands", `{"commands":[{"name":"status"},{"name":"größe"}]}`), "")
 		}
 		for _, list := range []string{`{"name":"/a"}`, `{"name":"A"}`, `{"name":"a b"}`, `{}`, `{"name":"a"},{"name":"a"}`, `{"name":"a","hint":"\n"}`} {
 			s.want(s.ask(s.bot, "setCommands", `{"commands":[`+list+`]}`), "malformed")
 		}
 		listed := func() (names string) {
-			out, err := s.call(s.ann, "listCommands", "", core.ID{})
+			out, err := s.call(s.ann, "listCommands", "", engine.ID{})
 			s.Must(err)
 			for _, c := range out.(interactions.RoomCommandList).Items {
 				names += "/" + c.Name
@@ -367,13 +376,13 @@ func TestCommands(t *testing.T) {
 func TestBotsWithCommandsAreLimited(t *testing.T) {
 	inShop(t, func(s *shop) {
 		const commands = `{"commands":[{"name":"status"}]}`
-		var last *core.Identity
+		var last *engine.Identity
 		for i := range 100 {
 			last = s.AddBot(fmt.Sprint("bot", i))
 			s.want(s.ask(last, "setCommands", commands), "")
 		}
 		s.want(s.ask(s.bot, "setCommands", commands), "conflict")
-		s.Succeeds(s.call(core.TheOperator, "adminDeleteUser", "{}", last.User))
+		s.Succeeds(s.call(engine.TheOperator, "adminDeleteUser", "{}", last.User))
 		s.want(s.ask(s.bot, "setCommands", commands), "")
 	})
 }
@@ -382,8 +391,8 @@ func TestCommandForARole(t *testing.T) {
 	inShop(t, func(s *shop) {
 		s.want(s.ask(s.bot, "setCommands", `{"commands":[{"name":"help"},{"name":"take","role":"moderator"}]}`), "")
 		s.listen(s.bot, "done")
-		for who, want := range map[*core.Identity]string{s.ann: "1 unknown", s.bob: "2 done"} { // a member, and the owner
-			out, err := s.call(who, "listCommands", "", core.ID{})
+		for who, want := range map[*engine.Identity]string{s.ann: "1 unknown", s.bob: "2 done"} { // a member, and the owner
+			out, err := s.call(who, "listCommands", "", engine.ID{})
 			s.Must(err)
 			s.want(fmt.Sprint(len(out.(interactions.RoomCommandList).Items), " ", s.ask(who, "runCommand", `{"name":"take"}`)), want)
 		}

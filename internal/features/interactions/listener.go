@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -24,11 +24,11 @@ type InteractionNotice struct {
 // Listener is a connection on which a bot receives interactions, and answers them.
 type Listener struct {
 	dispatcher *dispatcher
-	who        *core.Identity
+	who        *engine.Identity
 	send       func(*InteractionNotice) bool
 
 	mu   sync.Mutex
-	open map[core.ID]delivery // without an answer yet; nil after Close
+	open map[engine.ID]delivery // without an answer yet; nil after Close
 }
 
 type delivery struct {
@@ -37,12 +37,12 @@ type delivery struct {
 }
 
 // MayListen returns why a caller who has passed feature.RoomWrite receives no interactions.
-func MayListen(e *core.Engine, who *core.Identity) error { return requireBot(e, who.User) }
+func MayListen(e *engine.Engine, who *engine.Identity) error { return requireBot(e, who.User) }
 
 // Listen adds a connection of a caller who may listen. send must not block, and returns false if the client is too far behind.
-func Listen(e *core.Engine, who *core.Identity, send func(*InteractionNotice) bool) *Listener {
+func Listen(e *engine.Engine, who *engine.Identity, send func(*InteractionNotice) bool) *Listener {
 	d := dispatcherOf(e)
-	l := &Listener{dispatcher: d, who: who, send: send, open: map[core.ID]delivery{}}
+	l := &Listener{dispatcher: d, who: who, send: send, open: map[engine.ID]delivery{}}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, bot := range l.bots() {
@@ -52,11 +52,11 @@ func Listen(e *core.Engine, who *core.Identity, send func(*InteractionNotice) bo
 }
 
 // bots returns the accounts for which the listener answers.
-func (l *Listener) bots() []core.ID {
-	if scope := core.ScopeOf(l.who); scope != nil && scope.Backend {
-		return []core.ID{l.who.User, core.SystemUserID}
+func (l *Listener) bots() []engine.ID {
+	if scope := engine.ScopeOf(l.who); scope != nil && scope.Backend {
+		return []engine.ID{l.who.User, engine.SystemUserID}
 	}
-	return []core.ID{l.who.User}
+	return []engine.ID{l.who.User}
 }
 
 // Close removes the listener. Its interactions keep waiting: a bot that renews its token answers on a new connection.
@@ -77,7 +77,7 @@ func (l *Listener) Close() {
 
 // listenerFor chooses a listener by an interaction's ID, so that a repeat reaches the same replica. It returns
 // nil if this node has none.
-func (d *dispatcher) listenerFor(id, bot, room core.ID) *Listener {
+func (d *dispatcher) listenerFor(id, bot, room engine.ID) *Listener {
 	d.mu.Lock()
 	all := d.listeners[bot]
 	d.mu.Unlock()
@@ -90,8 +90,8 @@ func (d *dispatcher) listenerFor(id, bot, room core.ID) *Listener {
 }
 
 // covers reports whether the listener's token is valid now, for a bot in a room.
-func (l *Listener) covers(bot, room core.ID) bool {
-	e, scope := l.dispatcher.engine, core.ScopeOf(l.who)
+func (l *Listener) covers(bot, room engine.ID) bool {
+	e, scope := l.dispatcher.engine, engine.ScopeOf(l.who)
 	switch {
 	case scope.HasRooms() && !slices.Contains(scope.Rooms, room):
 		return false
@@ -113,7 +113,7 @@ func (l *Listener) deliver(i Interaction, remote bool) {
 	}
 }
 
-func (l *Listener) admit(id core.ID, remote bool) (failure string) {
+func (l *Listener) admit(id engine.ID, remote bool) (failure string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.open) >= maxOpen {
@@ -131,11 +131,11 @@ func (l *Listener) admit(id core.ID, remote bool) (failure string) {
 
 func (l *Listener) expireLocked() {
 	limit := time.Now().Add(-answerTimeout)
-	maps.DeleteFunc(l.open, func(_ core.ID, sent delivery) bool { return !sent.at.After(limit) })
+	maps.DeleteFunc(l.open, func(_ engine.ID, sent delivery) bool { return !sent.at.After(limit) })
 }
 
 // Owes reports whether the listener has received an interaction, and has not answered it.
-func (l *Listener) Owes(id core.ID) bool {
+func (l *Listener) Owes(id engine.ID) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	_, open := l.open[id]
@@ -146,7 +146,7 @@ var errLongAnswer = feature.Invalid("body", "too_long", fmt.Sprintf("an answer m
 
 // Answer ends an interaction of the listener's bot, and ignores any other. A token for some rooms answers only what this
 // listener owes. body is for its user alone, and may be empty.
-func (l *Listener) Answer(id core.ID, body string, hasFailed bool) error {
+func (l *Listener) Answer(id engine.ID, body string, hasFailed bool) error {
 	o, err := answerOf(body)
 	if hasFailed {
 		o = outcome{Failure: failed}
@@ -162,7 +162,7 @@ func answerOf(body string) (outcome, error) {
 	return outcome{Body: strings.TrimSpace(body)}, nil
 }
 
-func (l *Listener) settle(id core.ID, o outcome) {
+func (l *Listener) settle(id engine.ID, o outcome) {
 	l.mu.Lock()
 	sent, open := l.open[id]
 	delete(l.open, id)
@@ -172,7 +172,7 @@ func (l *Listener) settle(id core.ID, o outcome) {
 		return
 	}
 	for _, bot := range l.bots() {
-		if l.covers(bot, core.ID{}) {
+		if l.covers(bot, engine.ID{}) {
 			o.Bot = bot
 			l.dispatcher.settle(id, o, true)
 		}

@@ -3,10 +3,10 @@ package interactions
 import (
 	"encoding/json"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
-// A node without a listener for an interaction asks the others. Each step is a notice of core.Peers.Relay, so all
+// A node without a listener for an interaction asks the others. Each step is a notice of engine.Peers.Relay, so all
 // nodes receive it, older ones ignore it, and it may be lost. Only the first is repeated: after another loss the
 // user gets a timeout.
 const (
@@ -18,9 +18,9 @@ const (
 
 // note has the fields of all steps.
 type note struct {
-	ID          core.ID      `json:"id,omitzero"`
-	Bot         core.ID      `json:"bot,omitzero"`
-	Room        core.ID      `json:"room,omitzero"`
+	ID          engine.ID    `json:"id,omitzero"`
+	Bot         engine.ID    `json:"bot,omitzero"`
+	Room        engine.ID    `json:"room,omitzero"`
 	Node        string       `json:"node,omitempty"`
 	Interaction *Interaction `json:"interaction,omitempty"`
 	Outcome     outcome      `json:"outcome,omitzero"`
@@ -29,12 +29,12 @@ type note struct {
 func (d *dispatcher) relay(step string, n note) {
 	if peers := d.engine.Config().Peers; peers != nil {
 		text, _ := json.Marshal(n) // the store has checked a message's data
-		peers.Relay(&core.SignalNotice{Type: "interaction", Name: step, Data: string(text)})
+		peers.Relay(&engine.SignalNotice{Type: "interaction", Name: step, Data: string(text)})
 	}
 }
 
 // receive handles a step of another node.
-func (d *dispatcher) receive(signal *core.SignalNotice) {
+func (d *dispatcher) receive(signal *engine.SignalNotice) {
 	var n note
 	if text, _ := signal.Data.(string); json.Unmarshal([]byte(text), &n) != nil {
 		return

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -74,7 +74,7 @@ func (o offer) buttons(value string) []any {
 
 // isStale reports whether the press of a button in this version must not count for the message as it is now.
 // The stricter rule of the two applies: a client cannot loosen the bot's, nor an edit the one that the user saw.
-func (v *MessageVersion) isStale(m core.Message, value string) bool {
+func (v *MessageVersion) isStale(m engine.Message, value string) bool {
 	shown, stored := offerIn(v.Data), offerIn(m.Data)
 	shownRule, _ := shown.rule()
 	storedRule, _ := stored.rule()

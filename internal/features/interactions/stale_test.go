@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const party = `{"party":7,"klatch":{RULE"buttons":[{"label":"Join","value":"join"},{"label":"Maybe","value":"maybe"}]}}`
@@ -30,7 +30,7 @@ func (s *shop) setText(text string) {
 // Twenty people see the same version, and the bot edits its total after each press.
 func TestRunningTotalLosesNoPress(t *testing.T) {
 	inShop(t, func(s *shop) {
-		s.setData(core.AppData(partyWith("")))
+		s.setData(engine.AppData(partyWith("")))
 		r := s.listen(s.bot, "counted")
 		for going := 1; going <= 20; going++ {
 			s.want(s.join(partyWith("")), "counted")
@@ -63,7 +63,7 @@ func TestStaleRules(t *testing.T) {
 				}
 				for name, rule := range map[string]string{"default": "", "never": "never", "button": "button", "data": "data", "any": "any"} {
 					shown := partyWith(rule)
-					s.setData(core.AppData(strings.Replace(shown, c.old, c.with, 1)))
+					s.setData(engine.AppData(strings.Replace(shown, c.old, c.with, 1)))
 					want := "done"
 					if strings.Contains(c.staleUnder, name) {
 						want = "stale"
@@ -82,20 +82,20 @@ func TestStricterRuleApplies(t *testing.T) {
 	inShop(t, func(s *shop) {
 		s.listen(s.bot, "done")
 		s.setText("Champagne?")
-		s.setData(core.AppData(partyWith("any")))
+		s.setData(engine.AppData(partyWith("any")))
 		s.want(s.join(partyWith("never")), "stale")
-		s.setData(core.AppData(partyWith("never")))
+		s.setData(engine.AppData(partyWith("never")))
 		s.want(s.join(partyWith("any")), "stale")
 		s.want(s.join(partyWith("of a later release")), "stale")
 		s.want(s.join(`[]`), "stale")
-		s.setData(core.AppData(strings.Replace(partyWith("never"), `"join"`, `"leave"`, 1)))
+		s.setData(engine.AppData(strings.Replace(partyWith("never"), `"join"`, `"leave"`, 1)))
 		s.want(s.join(partyWith("never")), "unknown")
 	})
 }
 
 func TestUnknownStaleRuleIsRefused(t *testing.T) {
 	inShop(t, func(s *shop) {
-		_, _, err := s.Post(s.t.Context(), s.bot, core.NewMessage{Room: s.room, Body: "Tea?", Data: partyWith("text")})
+		_, _, err := s.Post(s.t.Context(), s.bot, engine.NewMessage{Room: s.room, Body: "Tea?", Data: partyWith("text")})
 		s.want(codeOf(err), "malformed")
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -19,8 +19,8 @@ import (
 const inviteCodeLen = 16 // characters of base 32: 80 bits
 
 var (
-	inviteCodes = core.RecordType[core.ID]{Name: "server.invite-code", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.Other}}
-	usedInvite  = core.RecordType[core.ID]{Name: "user.invite", Owner: lifecycle.User, Personal: true, Refs: lifecycle.Refs{"": lifecycle.Other}} // the invitation that admitted the user
+	inviteCodes = engine.RecordType[engine.ID]{Name: "server.invite-code", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.Other}}
+	usedInvite  = engine.RecordType[engine.ID]{Name: "user.invite", Owner: lifecycle.User, Personal: true, Refs: lifecycle.Refs{"": lifecycle.Other}} // the invitation that admitted the user
 
 	// inviteCode also matches what a sentence or a chat appends to a link.
 	inviteCode = regexp.MustCompile(`^(?i)([a-z2-7]{16})[\pP\s>]*$`)
@@ -35,13 +35,13 @@ func inviteCodeKey(code string) string {
 
 // OpenInvite returns the claims of an invitation's token or code. It checks the expiry, but not whether
 // the invitation was used or revoked.
-func OpenInvite(ctx context.Context, e *core.Engine, invite string) (core.Claims, error) {
+func OpenInvite(ctx context.Context, e *engine.Engine, invite string) (engine.Claims, error) {
 	code := inviteCode.FindStringSubmatch(invite)
 	if code == nil {
 		return openInviteToken(ctx, e, invite)
 	}
 	c, err := openInviteCode(e, code[1])
-	if !errors.Is(err, core.ErrNotFound) {
+	if !errors.Is(err, engine.ErrNotFound) {
 		return c, err
 	}
 	if err := e.CatchUpForAnonymous(ctx); err != nil { // another node may have created it a moment ago
@@ -51,63 +51,63 @@ func OpenInvite(ctx context.Context, e *core.Engine, invite string) (core.Claims
 }
 
 // openInviteToken prefers the stored rooms to the signed ones, because a restored room has a new ID.
-func openInviteToken(ctx context.Context, e *core.Engine, token string) (core.Claims, error) {
-	c, err := e.AwaitToken(ctx, token, core.UseInvite)
+func openInviteToken(ctx context.Context, e *engine.Engine, token string) (engine.Claims, error) {
+	c, err := e.AwaitToken(ctx, token, engine.UseInvite)
 	if err != nil || !ForGuest(c) {
 		return c, err
 	}
-	rooms, _, err := guestRooms.Get(e.Store(), core.OfServer, c.ID.String())
+	rooms, _, err := guestRooms.Get(e.Store(), engine.OfServer, c.ID.String())
 	if len(rooms) > 0 {
 		c.GuestRooms = rooms
 	}
 	return c, err
 }
 
-func openInviteCode(e *core.Engine, code string) (core.Claims, error) {
-	id, found, err := inviteCodes.GetOf(e.Store(), core.ID{}, inviteCodeKey(code))
-	var guest []core.ID
+func openInviteCode(e *engine.Engine, code string) (engine.Claims, error) {
+	id, found, err := inviteCodes.GetOf(e.Store(), engine.ID{}, inviteCodeKey(code))
+	var guest []engine.ID
 	if err == nil && !found {
 		id, guest, err = findGuestCode(e.Store(), code)
 	}
 	if err != nil {
-		return core.Claims{}, err
+		return engine.Claims{}, err
 	}
 	i, err := e.Store().Invitation(id)
 	if err != nil || !e.Now().Before(i.ExpiresAt.Std()) {
-		return core.Claims{}, core.FirstError(err, core.ErrToken)
+		return engine.Claims{}, engine.FirstError(err, engine.ErrToken)
 	}
-	return core.Claims{ID: id, Use: core.UseInvite, Admin: i.Admin, Uses: i.Uses, GuestRooms: guest, Expires: i.ExpiresAt.Std()}, nil
+	return engine.Claims{ID: id, Use: engine.UseInvite, Admin: i.Admin, Uses: i.Uses, GuestRooms: guest, Expires: i.ExpiresAt.Std()}, nil
 }
 
 // CheckInvite returns why an invitation's token or code admits nobody, if so. setup reports whether it
 // is that of the first administrator.
-func CheckInvite(ctx context.Context, e *core.Engine, invite string) (setup bool, err error) {
+func CheckInvite(ctx context.Context, e *engine.Engine, invite string) (setup bool, err error) {
 	if invite == "" {
-		return false, core.InvalidField("invite", "required", "invite is missing: an invitation's code or token")
+		return false, engine.InvalidField("invite", "required", "invite is missing: an invitation's code or token")
 	}
 	c, err := Admission(ctx, e, invite)
 	return c.Setup, err
 }
 
 // TakeInvite counts a user for an invitation for several people, which others can still use.
-func TakeInvite(b *core.Batch, user, invite core.ID) error {
-	if err := b.Append(&core.Event{Kind: core.KindInviteTaken, User: user, Payload: &core.InviteTaken{Invite: invite}}); err != nil {
+func TakeInvite(b *engine.Batch, user, invite engine.ID) error {
+	if err := b.Append(&engine.Event{Kind: engine.KindInviteTaken, User: user, Payload: &engine.InviteTaken{Invite: invite}}); err != nil {
 		return err
 	}
-	return usedInvite.SetIn(b, core.OfUser(user), "", invite)
+	return usedInvite.SetIn(b, engine.OfUser(user), "", invite)
 }
 
 // RevokeInviteOf revokes the invitation that admitted a user, and reports whether others could still
 // have used it.
-func RevokeInviteOf(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (revoked bool, r core.Receipt, err error) {
+func RevokeInviteOf(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID) (revoked bool, r engine.Receipt, err error) {
 	id, found, err := usedInvite.GetOf(e.Store(), user, "")
-	if err = core.FirstError(e.Administers(who), err); err != nil || !found {
+	if err = engine.FirstError(e.Administers(who), err); err != nil || !found {
 		return false, r, err
 	}
 	i, err := e.Store().Invitation(id)
 	if err != nil || i.Used || i.Revoked || !e.Now().Before(i.ExpiresAt.Std()) {
-		return false, r, core.IgnoreNotFound(err)
+		return false, r, engine.IgnoreNotFound(err)
 	}
-	r, err = RevokeInvite(core.WithAudit(ctx, &core.AuditEntry{Action: "revoke_invite", By: who.User, Object: id.String()}), e, who, id)
+	r, err = RevokeInvite(engine.WithAudit(ctx, &engine.AuditEntry{Action: "revoke_invite", By: who.User, Object: id.String()}), e, who, id)
 	return err == nil, r, err
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/guests"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -16,19 +16,19 @@ import (
 const maxGuestRooms = 20
 
 var (
-	guestCodes = core.RecordType[core.ID]{Name: "server.guest-invite-code", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.Other}}
-	guestRooms = core.RecordType[[]core.ID]{ // by invitation
+	guestCodes = engine.RecordType[engine.ID]{Name: "server.guest-invite-code", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.Other}}
+	guestRooms = engine.RecordType[[]engine.ID]{ // by invitation
 		Name: "server.guest-invite", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other},
 		Refs: lifecycle.Refs{"": lifecycle.WeakRoom},
 	}
 )
 
 // ForGuest reports whether an invitation admits guests.
-func ForGuest(invite core.Claims) bool { return len(invite.GuestRooms) > 0 }
+func ForGuest(invite engine.Claims) bool { return len(invite.GuestRooms) > 0 }
 
 // Welcome gives a new account the role and rooms of an invitation for guests, or else the default rooms.
 // It also stores the address to which the invitation was mailed.
-func Welcome(b *core.Batch, user core.ID, invite core.Claims) error {
+func Welcome(b *engine.Batch, user engine.ID, invite engine.Claims) error {
 	if err := keepAddress(b, user, invite); err != nil {
 		return err
 	}
@@ -39,10 +39,10 @@ func Welcome(b *core.Batch, user core.ID, invite core.Claims) error {
 }
 
 // Pending reports whether an invitation can still admit a guest to a room.
-func Pending(e *core.Engine, room core.ID) (bool, error) {
-	list, err := guestRooms.List(e.Store(), core.OfServer)
+func Pending(e *engine.Engine, room engine.ID) (bool, error) {
+	list, err := guestRooms.List(e.Store(), engine.OfServer)
 	for _, r := range list {
-		id, bad := core.ParseID(r.Key)
+		id, bad := engine.ParseID(r.Key)
 		if bad != nil || !slices.Contains(r.Value, room) {
 			continue
 		}
@@ -54,7 +54,7 @@ func Pending(e *core.Engine, room core.ID) (bool, error) {
 }
 
 // findGuestRooms returns the rooms of a new invitation; nil if refs is.
-func findGuestRooms(e *core.Engine, refs []string) (*[]core.ID, error) {
+func findGuestRooms(e *engine.Engine, refs []string) (*[]engine.ID, error) {
 	switch {
 	case refs == nil:
 		return nil, nil
@@ -63,11 +63,11 @@ func findGuestRooms(e *core.Engine, refs []string) (*[]core.ID, error) {
 	case len(refs) > maxGuestRooms:
 		return nil, feature.Invalid("guest_rooms", "too_long", fmt.Sprintf("an invitation can name at most %d rooms", maxGuestRooms))
 	}
-	var ids []core.ID
+	var ids []engine.ID
 	for _, ref := range refs {
 		id, err1 := e.FindRoom(ref)
 		room, err2 := e.Store().Room(id)
-		if err := core.FirstError(err1, err2); err != nil {
+		if err := engine.FirstError(err1, err2); err != nil {
 			return nil, feature.Unknown("guest_rooms", "room", err)
 		}
 		if room.Direct || room.Archived {
@@ -75,33 +75,33 @@ func findGuestRooms(e *core.Engine, refs []string) (*[]core.ID, error) {
 		}
 		ids = append(ids, id)
 	}
-	slices.SortFunc(ids, core.ID.Compare)
+	slices.SortFunc(ids, engine.ID.Compare)
 	return new(slices.Compact(ids)), nil
 }
 
-func storeGuestCode(b *core.Batch, code string, invite core.Claims) error {
-	if err := guestRooms.SetIn(b, core.OfServer, invite.ID.String(), invite.GuestRooms); err != nil {
+func storeGuestCode(b *engine.Batch, code string, invite engine.Claims) error {
+	if err := guestRooms.SetIn(b, engine.OfServer, invite.ID.String(), invite.GuestRooms); err != nil {
 		return err
 	}
-	return guestCodes.SetIn(b, core.OfServer, inviteCodeKey(code), invite.ID)
+	return guestCodes.SetIn(b, engine.OfServer, inviteCodeKey(code), invite.ID)
 }
 
-func findGuestCode(from core.Reader, code string) (invite core.ID, _ []core.ID, _ error) {
-	invite, _, err1 := guestCodes.Get(from, core.OfServer, inviteCodeKey(code))
-	rooms, _, err2 := guestRooms.Get(from, core.OfServer, invite.String())
+func findGuestCode(from engine.Reader, code string) (invite engine.ID, _ []engine.ID, _ error) {
+	invite, _, err1 := guestCodes.Get(from, engine.OfServer, inviteCodeKey(code))
+	rooms, _, err2 := guestRooms.Get(from, engine.OfServer, invite.String())
 	if len(rooms) == 0 {
-		return invite, nil, core.FirstError(err1, err2, core.ErrNotFound)
+		return invite, nil, engine.FirstError(err1, err2, engine.ErrNotFound)
 	}
 	return invite, rooms, nil
 }
 
 // markGuests sets Guest in the newest invitations, which are listed newest first.
-func markGuests(e *core.Engine, list []core.Invitation) error {
+func markGuests(e *engine.Engine, list []engine.Invitation) error {
 	if len(list) == 0 {
 		return nil
 	}
 	oldest := list[len(list)-1].ID.String()
-	stored, err := e.Store().RecordsAfter(core.ID{}, guestRooms.Name, oldest[:len(oldest)-1], len(list))
+	stored, err := e.Store().RecordsAfter(engine.ID{}, guestRooms.Name, oldest[:len(oldest)-1], len(list))
 	keys := map[string]bool{}
 	for _, r := range stored {
 		keys[r.Key] = true

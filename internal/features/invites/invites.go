@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -26,17 +26,17 @@ type NewInvite struct {
 	Lifetime time.Duration // 0: a week
 	Uses     int           // how many people may use it; 0: one
 
-	guest *[]core.ID // the rooms, if it is for guests; a pointer keeps NewInvite comparable
+	guest *[]engine.ID // the rooms, if it is for guests; a pointer keeps NewInvite comparable
 }
 
 // MakeInvite is Invite for one person.
-func MakeInvite(ctx context.Context, e *core.Engine, who *core.Identity, admin bool, note string, lifetime time.Duration) (token string, i core.Invitation, r core.Receipt, err error) {
+func MakeInvite(ctx context.Context, e *engine.Engine, who *engine.Identity, admin bool, note string, lifetime time.Duration) (token string, i engine.Invitation, r engine.Receipt, err error) {
 	return Invite(ctx, e, who, NewInvite{Admin: admin, Note: note, Lifetime: lifetime})
 }
 
 // Invite returns a token with which people may register. It is valid only while the
 // administrator who made it has that role.
-func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite) (token string, i core.Invitation, r core.Receipt, err error) {
+func Invite(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewInvite) (token string, i engine.Invitation, r engine.Receipt, err error) {
 	if err := e.Administers(who); err != nil {
 		return "", i, r, err
 	}
@@ -45,7 +45,7 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 	if err := n.check(); err != nil {
 		return "", i, r, err
 	}
-	c := core.Claims{Use: core.UseInvite, Admin: n.Admin, Expires: e.Now().Add(n.Lifetime).UTC()}
+	c := engine.Claims{Use: engine.UseInvite, Admin: n.Admin, Expires: e.Now().Add(n.Lifetime).UTC()}
 	if n.guest != nil {
 		c.GuestRooms = *n.guest
 	}
@@ -53,12 +53,12 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 		c.Uses = n.Uses
 	}
 	code := newInviteCode()
-	r, err = e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	r, err = e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		c.ID = b.Id(b.Stamp())
-		expires := core.Time(c.Expires.UnixMilli())
-		ev := &core.Event{Kind: core.KindInvited, Payload: &core.Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: who.User}}
+		expires := engine.Time(c.Expires.UnixMilli())
+		ev := &engine.Event{Kind: engine.KindInvited, Payload: &engine.Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: who.User}}
 		if n.Uses > 1 {
-			ev = &core.Event{Kind: core.KindGroupInvited, Payload: &core.GroupInvited{Invite: c.ID, Expires: expires, Uses: n.Uses, Note: n.Note, By: who.User}}
+			ev = &engine.Event{Kind: engine.KindGroupInvited, Payload: &engine.GroupInvited{Invite: c.ID, Expires: expires, Uses: n.Uses, Note: n.Note, By: who.User}}
 		}
 		if err := b.Append(ev); err != nil {
 			return err
@@ -66,7 +66,7 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 		if ForGuest(c) {
 			return storeGuestCode(b, code, c)
 		}
-		return inviteCodes.SetIn(b, core.OfServer, inviteCodeKey(code), c.ID)
+		return inviteCodes.SetIn(b, engine.OfServer, inviteCodeKey(code), c.ID)
 	})
 	if err == nil {
 		i, err = e.Store().Invitation(c.ID)
@@ -81,20 +81,20 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 func (n *NewInvite) check() error {
 	switch {
 	case n.Lifetime < 0 || n.Lifetime > maxInviteLifetime:
-		return core.InvalidField("expires_in_s", "malformed", "an invite can be valid for at most a year")
+		return engine.InvalidField("expires_in_s", "malformed", "an invite can be valid for at most a year")
 	case n.Uses < 0 || n.Uses > maxInviteUses:
-		return core.InvalidField("uses", "malformed", fmt.Sprintf("an invite can be for 1 to %d people", maxInviteUses))
+		return engine.InvalidField("uses", "malformed", fmt.Sprintf("an invite can be for 1 to %d people", maxInviteUses))
 	case n.guest != nil && n.Admin:
-		return core.InvalidField("guest_rooms", "malformed", "an invite is for an administrator or for guests, not both")
+		return engine.InvalidField("guest_rooms", "malformed", "an invite is for an administrator or for guests, not both")
 	case n.Uses > 1 && n.Admin:
-		return core.InvalidField("uses", "malformed", "an invite for an administrator is for one person")
+		return engine.InvalidField("uses", "malformed", "an invite for an administrator is for one person")
 	}
-	return core.CheckText("note", n.Note, 0, maxInviteNote)
+	return engine.CheckText("note", n.Note, 0, maxInviteNote)
 }
 
 // inviteSpent reports whether as many people as may use an invite have done so. Nodes without
 // contact may each let the last ones in.
-func inviteSpent(s core.State, c core.Claims) (bool, error) {
+func inviteSpent(s engine.State, c engine.Claims) (bool, error) {
 	used, err := s.InviteUsed(c.ID)
 	if err != nil || c.Uses < 2 {
 		return used, err
@@ -107,27 +107,27 @@ func inviteSpent(s core.State, c core.Claims) (bool, error) {
 }
 
 // List lists the newest invitations, newest first, without the first administrator's.
-func List(e *core.Engine, who *core.Identity) ([]core.Invitation, error) {
+func List(e *engine.Engine, who *engine.Identity) ([]engine.Invitation, error) {
 	if err := e.Administers(who); err != nil {
 		return nil, err
 	}
 	list, err := e.Store().Invitations(invitationsListed)
-	return list, core.FirstError(err, markGuests(e, list))
+	return list, engine.FirstError(err, markGuests(e, list))
 }
 
 // RevokeInvite revokes an unused invite on every node.
-func RevokeInvite(ctx context.Context, e *core.Engine, who *core.Identity, id core.ID) (core.Receipt, error) {
+func RevokeInvite(ctx context.Context, e *engine.Engine, who *engine.Identity, id engine.ID) (engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
 	i, err := e.Store().Invitation(id)
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		used, err := b.Tx.InviteUsed(id)
 		if err == nil && used {
-			err = &core.Error{Code: core.CodeConflict, Message: "the invite has been used"}
+			err = &engine.Error{Code: engine.CodeConflict, Message: "the invite has been used"}
 		}
 		if err != nil {
 			return err
@@ -136,23 +136,23 @@ func RevokeInvite(ctx context.Context, e *core.Engine, who *core.Identity, id co
 	})
 }
 
-func revoke(b *core.Batch, id core.ID, expires core.Time) error {
+func revoke(b *engine.Batch, id engine.ID, expires engine.Time) error {
 	if revoked, err := b.Tx.TokenRevoked(id); err != nil || revoked {
 		return err
 	}
-	return b.Append(&core.Event{Kind: core.KindTokenRevoked, Payload: &core.TokenRevoked{Token: id, Expires: expires}})
+	return b.Append(&engine.Event{Kind: engine.KindTokenRevoked, Payload: &engine.TokenRevoked{Token: id, Expires: expires}})
 }
 
-func isOpen(e *core.Engine, i core.Invitation) bool {
+func isOpen(e *engine.Engine, i engine.Invitation) bool {
 	return !i.Used && !i.Revoked && e.Now().Before(i.ExpiresAt.Std())
 }
 
 // waysIn lists the open invitations that a user has made, among those that List returns.
-func waysIn(e *core.Engine, _ feature.AccountReader, user core.ID) (ways []feature.WayIn, _ error) {
+func waysIn(e *engine.Engine, _ feature.AccountReader, user engine.ID) (ways []feature.WayIn, _ error) {
 	list, err := e.Store().Invitations(invitationsListed)
 	for _, i := range list {
 		if i.By == user && isOpen(e, i) {
-			end := func(b *core.Batch) error { return revoke(b, i.ID, i.ExpiresAt) }
+			end := func(b *engine.Batch) error { return revoke(b, i.ID, i.ExpiresAt) }
 			ways = append(ways, feature.WayIn{Kind: "invitation", Name: feature.Clip(i.Note, 60), Since: i.CreatedAt, Recovery: feature.Optional, End: end})
 		}
 	}

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -13,18 +16,18 @@ func TestInvitations(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
 	root := n.AddAdmin("root")
-	token, made, _, err := n.MakeInvite(t.Context(), root, false, "for ann", time.Hour)
+	token, made, _, err := invites.MakeInvite(t.Context(), n.Engine, root, false, "for ann", time.Hour)
 	if err != nil || made.Note != "for ann" || made.By != root.User || made.Used || made.Revoked {
 		t.Fatal(made, err)
 	}
-	gone, revoked, _, err := n.MakeInvite(t.Context(), engine.TheOperator, true, "", 0)
+	gone, revoked, _, err := invites.MakeInvite(t.Context(), n.Engine, engine.TheOperator, true, "", 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := n.RevokeInvite(t.Context(), root, revoked.ID)
+	r, err := invites.RevokeInvite(t.Context(), n.Engine, root, revoked.ID)
 	n.Succeeds(r, err)
 	join := func(name, invite string) error {
-		_, _, _, err := n.Register(t.Context(), engine.Registering{Username: name, Password: "long enough", Invite: invite})
+		_, _, _, err := accounts.Register(t.Context(), n.Engine, accounts.Registering{Username: name, Password: "long enough", Invite: invite})
 		return err
 	}
 	if err := join("eve", gone); !errors.Is(err, engine.ErrForbidden) {
@@ -33,10 +36,10 @@ func TestInvitations(t *testing.T) {
 	if err := join("ann", token); err != nil {
 		t.Error(err)
 	}
-	if _, err := n.RevokeInvite(t.Context(), root, made.ID); engine.AsError(err).Code != engine.CodeConflict {
+	if _, err := invites.RevokeInvite(t.Context(), n.Engine, root, made.ID); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("a used invite was revoked: %v", err)
 	}
-	list, err := n.Invites(root)
+	list, err := invites.List(n.Engine, root)
 	if err != nil || len(list) != 2 || list[0].ID != revoked.ID || !list[0].Revoked || !list[0].Admin || list[1].ID != made.ID || !list[1].Used {
 		t.Errorf("listed %+v, %v", list, err)
 	}
@@ -47,32 +50,32 @@ func TestGroupInvite(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
 	root := n.AddAdmin("root")
-	token, made, _, err := n.Invite(t.Context(), root, engine.NewInvite{Uses: 2, Note: "the choir"})
+	token, made, _, err := invites.Invite(t.Context(), n.Engine, root, invites.NewInvite{Uses: 2, Note: "the choir"})
 	if err != nil || made.Uses != 2 || made.Used || made.Note != "the choir" {
 		t.Fatalf("%+v, %v", made, err)
 	}
 	for _, name := range []string{"ann", "bob", "eve"} {
-		_, _, _, err := n.Register(t.Context(), engine.Registering{Username: name, Password: "password-" + name, Invite: token})
+		_, _, _, err := accounts.Register(t.Context(), n.Engine, accounts.Registering{Username: name, Password: "password-" + name, Invite: token})
 		if (err != nil) != (name == "eve") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	list, err := n.Invites(root)
+	list, err := invites.List(n.Engine, root)
 	if err != nil || len(list) != 1 || list[0].Taken != 2 || !list[0].Used {
 		t.Errorf("%+v, %v", list, err)
 	}
-	for _, bad := range []engine.NewInvite{{Uses: 2, Admin: true}, {Uses: -1}, {Uses: 1001}} {
-		if _, _, _, err := n.Invite(t.Context(), root, bad); engine.AsError(err).Code != engine.CodeInvalidField {
+	for _, bad := range []invites.NewInvite{{Uses: 2, Admin: true}, {Uses: -1}, {Uses: 1001}} {
+		if _, _, _, err := invites.Invite(t.Context(), n.Engine, root, bad); engine.AsError(err).Code != engine.CodeInvalidField {
 			t.Errorf("%+v: %v", bad, err)
 		}
 	}
-	token, made, _, err = n.Invite(t.Context(), root, engine.NewInvite{Uses: 5})
+	token, made, _, err = invites.Invite(t.Context(), n.Engine, root, invites.NewInvite{Uses: 5})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := n.RevokeInvite(t.Context(), root, made.ID)
+	r, err := invites.RevokeInvite(t.Context(), n.Engine, root, made.ID)
 	n.Succeeds(r, err)
-	if _, _, _, err := n.Register(t.Context(), engine.Registering{Username: "eve", Password: "password-eve", Invite: token}); err == nil {
+	if _, _, _, err := accounts.Register(t.Context(), n.Engine, accounts.Registering{Username: "eve", Password: "password-eve", Invite: token}); err == nil {
 		t.Error("a revoked invite is accepted")
 	}
 }
@@ -85,12 +88,12 @@ func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
 	n, far := enginetest.OpenAPI(t, with), enginetest.OpenAPI(t, with)
 	root := n.AddAdmin("root")
 	join := func(on *enginetest.API, name, invite string) error {
-		_, _, _, err := on.Register(t.Context(), engine.Registering{Username: name, Password: "long enough", Invite: invite})
+		_, _, _, err := accounts.Register(t.Context(), on.Engine, accounts.Registering{Username: name, Password: "long enough", Invite: invite})
 		return err
 	}
 	invite := func(who *engine.Identity) string {
 		t.Helper()
-		token, _, _, err := n.MakeInvite(t.Context(), who, true, "", 0)
+		token, _, _, err := invites.MakeInvite(t.Context(), n.Engine, who, true, "", 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -98,18 +101,18 @@ func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
 	}
 	for name, end := range map[string]func(u engine.ID) error{
 		"demoted": func(u engine.ID) error {
-			_, _, err := n.ChangeAccount(t.Context(), root, u, engine.AccountChange{Admin: new(false)})
+			_, _, err := accounts.ChangeAccount(t.Context(), n.Engine, root, u, accounts.AccountChange{Admin: new(false)})
 			return err
 		},
 		"disabled": func(u engine.ID) error {
-			_, _, err := n.ChangeAccount(t.Context(), root, u, engine.AccountChange{Disabled: new(true)})
+			_, _, err := accounts.ChangeAccount(t.Context(), n.Engine, root, u, accounts.AccountChange{Disabled: new(true)})
 			return err
 		},
 		"banned": func(u engine.ID) error {
-			_, err := n.Ban(t.Context(), engine.TheOperator, engine.Ban{User: u})
+			_, err := bans.Ban(t.Context(), n.Engine, engine.TheOperator, engine.Ban{User: u})
 			return err
 		},
-		"deleted": func(u engine.ID) error { _, err := n.DeleteAccount(t.Context(), root, u); return err },
+		"deleted": func(u engine.ID) error { _, err := accounts.DeleteAccount(t.Context(), n.Engine, root, u); return err },
 	} {
 		mole := n.AddAdmin("mole-" + name)
 		token := invite(mole)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
@@ -17,7 +17,7 @@ func addAndMail(ctx context.Context, c *feature.Call, in newInvitation) (out mad
 	}
 	to, err1 := email.NewEmail{Email: in.Email, Language: in.Language}.Parse()
 	m, err2 := email.MailerOf(c.Engine)
-	if err = core.FirstError(err1, err2); err == nil {
+	if err = engine.FirstError(err1, err2); err == nil {
 		out, err = addInvitation(ctx, c, in)
 	}
 	if err != nil {
@@ -30,14 +30,14 @@ func addAndMail(ctx context.Context, c *feature.Call, in newInvitation) (out mad
 	}
 	id := out.Invitation.ID
 	revoke := func() {
-		ctx, cancel := context.WithTimeout(context.Background(), core.WaitLimit)
+		ctx, cancel := context.WithTimeout(context.Background(), engine.WaitLimit)
 		defer cancel()
-		_, _ = RevokeInvite(ctx, e, core.TheOperator, id) // otherwise it expires unused
+		_, _ = RevokeInvite(ctx, e, engine.TheOperator, id) // otherwise it expires unused
 	}
 	letter := email.Letter{Kind: email.Invitation, Fragment: "invite=" + mailedForm(ctx, e, out, to), Expires: out.ExpiresAt, Wanted: valid, Failed: revoke}
 	if err = m.MailFor(ctx, c.Who, to, letter); err != nil {
 		revoke()
-		refusal := *core.AsError(err)
+		refusal := *engine.AsError(err)
 		refusal.Message += "; the invitation is revoked, so create a new one"
 		err = &refusal
 	}
@@ -46,7 +46,7 @@ func addAndMail(ctx context.Context, c *feature.Call, in newInvitation) (out mad
 
 // mailedForm returns a token that only the mail has, with the language and the address in the claim File.
 // Using it proves the address. The administrator's own copy proves nothing, nor does one for several people.
-func mailedForm(ctx context.Context, e *core.Engine, made madeInvitation, to email.Address) string {
+func mailedForm(ctx context.Context, e *engine.Engine, made madeInvitation, to email.Address) string {
 	invite, err := OpenInvite(ctx, e, made.Invite)
 	if err != nil || invite.Uses > 1 {
 		return made.Code
@@ -55,7 +55,7 @@ func mailedForm(ctx context.Context, e *core.Engine, made madeInvitation, to ema
 	return e.SignToken(invite)
 }
 
-func keepAddress(b *core.Batch, user core.ID, invite core.Claims) error {
+func keepAddress(b *engine.Batch, user engine.ID, invite engine.Claims) error {
 	language, address, _ := strings.Cut(invite.File, " ")
 	a, none := email.NewEmail{Email: address, Language: language}.Parse()
 	if none != nil {

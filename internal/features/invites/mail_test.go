@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -17,15 +17,15 @@ import (
 
 func TestInvitationByMail(t *testing.T) {
 	x := enginetest.NewTeam(t)
-	admin, input := x.Managing(core.ID{}), `{"email":"dan@example.org","language":"de"}`
-	x.Refused(admin, "adminAddInvite", input, core.CodeConflict)
+	admin, input := x.Managing(engine.ID{}), `{"email":"dan@example.org","language":"de"}`
+	x.Refused(admin, "adminAddInvite", input, engine.CodeConflict)
 	x.Shows(admin, "adminListInvites", `"id"`, false)
 	box := enginetest.OpenMailbox(t, x.Engine)
 	x.Do(admin, "adminAddInvite", input)
 	x.SignUp(accounts.Registering{Username: "dan", Password: "password", Invite: box.Token()})
 	x.Shows(admin, "adminListInvites", `"used":true`, true)
 	box.Fail(errors.New("down"))
-	x.Refused(admin, "adminAddInvite", input, core.CodeConflict)
+	x.Refused(admin, "adminAddInvite", input, engine.CodeConflict)
 	x.Shows(admin, "adminListInvites", `"revoked":true`, true)
 }
 
@@ -50,6 +50,6 @@ func TestLateRefusalRevokesTheInvitation(t *testing.T) {
 	})
 	close(responded)
 	x.Must(err)
-	<-core.Slot[email.Mailer](x.Engine).Load().Flush()
-	x.Shows(x.Managing(core.ID{}), "adminListInvites", `"revoked":true`, true)
+	<-engine.Slot[email.Mailer](x.Engine).Load().Flush()
+	x.Shows(x.Managing(engine.ID{}), "adminListInvites", `"revoked":true`, true)
 }

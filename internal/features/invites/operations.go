@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -40,9 +40,9 @@ type newInvite struct {
 
 // invite is a token for one registration.
 type invite struct {
-	Invite    string    `json:"invite" schema:"minLength=1"`
-	ExpiresAt core.Time `json:"expires_at"`
-	Code      string    `json:"code" schema:"minLength=1,optional"` // a short form of the token, for links
+	Invite    string      `json:"invite" schema:"minLength=1"`
+	ExpiresAt engine.Time `json:"expires_at"`
+	Code      string      `json:"code" schema:"minLength=1,optional"` // a short form of the token, for links
 }
 
 func createInvite(ctx context.Context, c *feature.Call, in newInvite) (invite, error) {
@@ -67,7 +67,7 @@ type newInvitation struct {
 // madeInvitation is a token for one registration, which no later call returns, and its invitation.
 type madeInvitation struct {
 	invite
-	Invitation core.Invitation `json:"invitation"`
+	Invitation engine.Invitation `json:"invitation"`
 }
 
 func addInvitation(ctx context.Context, c *feature.Call, in newInvitation) (out madeInvitation, err error) {
@@ -94,12 +94,12 @@ func checkUses(input map[string]any) error {
 	return nil
 }
 
-func roleOf(i core.Invitation) string {
+func roleOf(i engine.Invitation) string {
 	switch {
 	case i.Admin:
 		return "admin"
 	case i.Guest:
-		return core.RoleGuest
+		return engine.RoleGuest
 	}
 	return "user"
 }
@@ -111,7 +111,7 @@ func (m *madeInvitation) Fields(server string) []string {
 }
 
 // invitationList is the invitations, on one page.
-type invitationList feature.WholeList[core.Invitation]
+type invitationList feature.WholeList[engine.Invitation]
 
 func listInvitations(_ context.Context, c *feature.Call, _ feature.None) (invitationList, error) {
 	return feature.All(List(c.Engine, c.Who))
@@ -119,7 +119,7 @@ func listInvitations(_ context.Context, c *feature.Call, _ feature.None) (invita
 
 // Rows implements feature.Table.
 func (l *invitationList) Rows() [][]string {
-	return feature.Rows("ID,STATE,FOR,CREATED,EXPIRES,BY,NOTE", l.Items, func(i core.Invitation) []string {
+	return feature.Rows("ID,STATE,FOR,CREATED,EXPIRES,BY,NOTE", l.Items, func(i engine.Invitation) []string {
 		state := "open"
 		switch {
 		case i.Used:

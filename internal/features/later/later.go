@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/lazyregexp"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -32,7 +32,7 @@ var Feature = feature.Feature{
 		Method: "GET", Path: "/me/later", Paged: true, Params: []feature.Parameter{withReminded}, Handler: feature.Handle(list),
 	}, {
 		ID: "addLater", Access: feature.Account, Summary: "Schedule a message or a reminder. You may have 100",
-		Method: "POST", Path: "/me/later", Creates: true, Confirms: true, Params: []feature.Parameter{keepReminder}, Errors: []core.Code{core.CodeNotFound, core.CodeConflict}, Handler: feature.Handle(add),
+		Method: "POST", Path: "/me/later", Creates: true, Confirms: true, Params: []feature.Parameter{keepReminder}, Errors: []engine.Code{engine.CodeNotFound, engine.CodeConflict}, Handler: feature.Handle(add),
 		Example: `{"kind":"reminder","body":"water the plants","in_s":86400,"nonce":"1"}`,
 	}, {
 		ID: "changeLater", Access: feature.Account, Summary: "Change the time or text of a scheduled message or reminder, unless it is due",
@@ -41,8 +41,8 @@ var Feature = feature.Feature{
 		ID: "cancelLater", Access: feature.Account, Summary: "Delete a scheduled message or reminder, unless it is due",
 		Method: "DELETE", Path: "/me/later/{item}", Confirms: true, Errors: feature.Conflict, Handler: feature.Handle(cancel),
 	}},
-	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "One of the user's scheduled messages or reminders was added, changed, deleted or sent", items,
-		func(core.Record[item], bool) *LaterChanged { return &LaterChanged{noticeType} })},
+	Notices: []feature.Notice{feature.Notify(engine.Prompt, noticeType, "One of the user's scheduled messages or reminders was added, changed, deleted or sent", items,
+		func(engine.Record[item], bool) *LaterChanged { return &LaterChanged{noticeType} })},
 }
 
 // keepReminder is in the query, because earlier versions refuse a body with an unknown field.
@@ -60,15 +60,15 @@ type LaterChanged struct {
 
 // LaterItem is a scheduled message or a reminder.
 type LaterItem struct {
-	ID         core.ID   `json:"id"`
-	Kind       string    `json:"kind" schema:"enum=message|reminder"`
-	At         core.Time `json:"at"`
-	Body       string    `json:"body"`
-	Room       core.ID   `json:"room,omitzero"`
-	Message    core.ID   `json:"message,omitzero"`
-	ThreadOnly bool      `json:"thread_only,omitempty"`
-	Failure    string    `json:"failure,omitempty"`  // why it was not sent. A new time schedules it again
-	Reminded   bool      `json:"reminded,omitempty"` // it has fired, and was kept. A new time snoozes it
+	ID         engine.ID   `json:"id"`
+	Kind       string      `json:"kind" schema:"enum=message|reminder"`
+	At         engine.Time `json:"at"`
+	Body       string      `json:"body"`
+	Room       engine.ID   `json:"room,omitzero"`
+	Message    engine.ID   `json:"message,omitzero"`
+	ThreadOnly bool        `json:"thread_only,omitempty"`
+	Failure    string      `json:"failure,omitempty"`  // why it was not sent. A new time schedules it again
+	Reminded   bool        `json:"reminded,omitempty"` // it has fired, and was kept. A new time snoozes it
 }
 
 func (it item) view() LaterItem {
@@ -78,13 +78,13 @@ func (it item) view() LaterItem {
 // LaterList is a page of scheduled messages and reminders.
 type LaterList feature.List[LaterItem]
 
-func itemsOf(e *core.Engine, user core.ID) ([]LaterItem, error) {
-	stored, err1 := items.List(e.Store(), core.OfUser(user))
-	ids := make([]core.ID, len(stored))
+func itemsOf(e *engine.Engine, user engine.ID) ([]LaterItem, error) {
+	stored, err1 := items.List(e.Store(), engine.OfUser(user))
+	ids := make([]engine.ID, len(stored))
 	for i, r := range stored {
 		ids[i] = r.Value.ID
 	}
-	all, err2 := core.Each(ids, func(id core.ID) (LaterItem, error) {
+	all, err2 := engine.Each(ids, func(id engine.ID) (LaterItem, error) {
 		it, err := load(e.Store(), user, id)
 		if err != nil { // a change may have replaced the text after the item was read
 			it, err = load(e.Store(), user, id)
@@ -94,7 +94,7 @@ func itemsOf(e *core.Engine, user core.ID) ([]LaterItem, error) {
 	return all, cmp.Or(err1, err2)
 }
 
-func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+func personalData(_ context.Context, e *engine.Engine, user engine.ID) (any, error) {
 	return itemsOf(e, user)
 }
 
@@ -102,15 +102,15 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (LaterList, error)
 	all, err1 := itemsOf(c.Engine, c.Who.User)
 	reminded, err2 := feature.BoolParam(c.Query, withReminded.Name)
 	all = slices.DeleteFunc(all, func(it LaterItem) bool { return it.Reminded && !reminded })
-	page, err3 := feature.Cut(c, all, func(it LaterItem) (core.Time, core.ID) { return math.MaxInt64 - it.At, it.ID })
+	page, err3 := feature.Cut(c, all, func(it LaterItem) (engine.Time, engine.ID) { return math.MaxInt64 - it.At, it.ID })
 	return feature.NewList(page, c.Next), cmp.Or(err1, err2, err3)
 }
 
 // LaterChange is what changes of a scheduled message or reminder.
 type LaterChange struct {
-	At   *core.Time `json:"at,omitempty"`                      // at most a year ahead
-	In   *int64     `json:"in_s,omitempty" schema:"minimum=0"` // in place of at: seconds from now
-	Body *string    `json:"body,omitempty"`                    // the message, or a reminder's note of up to 200 characters
+	At   *engine.Time `json:"at,omitempty"`                      // at most a year ahead
+	In   *int64       `json:"in_s,omitempty" schema:"minimum=0"` // in place of at: seconds from now
+	Body *string      `json:"body,omitempty"`                    // the message, or a reminder's note of up to 200 characters
 }
 
 // NewLaterItem is a message or a reminder to schedule. It needs at or in_s.
@@ -126,20 +126,20 @@ type NewLaterItem struct {
 
 var (
 	validPage = lazyregexp.New(`^https?://[\w.:/%~\[\]-]{1,290}$`)
-	errDue    = &core.Error{Code: core.CodeConflict, Message: "it is too late to change this: it is being sent"}
-	errInApp  = &core.Error{Code: core.CodeConflict, Message: "in app mode there are no reminders"}
+	errDue    = &engine.Error{Code: engine.CodeConflict, Message: "it is too late to change this: it is being sent"}
+	errInApp  = &engine.Error{Code: engine.CodeConflict, Message: "in app mode there are no reminders"}
 )
 
 func add(ctx context.Context, c *feature.Call, in NewLaterItem) (LaterItem, error) {
 	room, err1 := feature.IDField("room", in.Room)
 	message, err2 := feature.IDField("message", in.Message)
 	keep, err3 := feature.BoolParam(c.Query, keepReminder.Name)
-	if err := cmp.Or(err1, err2, err3, core.CheckText("nonce", in.Nonce, 0, 64)); err != nil {
+	if err := cmp.Or(err1, err2, err3, engine.CheckText("nonce", in.Nonce, 0, 64)); err != nil {
 		return LaterItem{}, err
 	}
 	it := item{Kind: in.Kind, Room: room, Message: message, ThreadOnly: in.ThreadOnly, Nonce: c.Engine.TokenID(), Keep: keep && in.Kind == kindReminder}
 	if it.ID = it.Nonce; in.Nonce != "" {
-		it.ID = core.DerivedID("later of "+c.Who.User.String(), in.Nonce)
+		it.ID = engine.DerivedID("later of "+c.Who.User.String(), in.Nonce)
 	}
 	if in.Kind == kindReminder && !message.IsZero() {
 		if in.PageURL == "" && c.Client != nil {
@@ -150,10 +150,10 @@ func add(ctx context.Context, c *feature.Call, in NewLaterItem) (LaterItem, erro
 		}
 		it.Link = fmt.Sprintf("%s#/room/%s/%s", in.PageURL, room, message)
 	}
-	if out, err := store(ctx, c, it, in.LaterChange, true); !errors.Is(err, core.ErrRecordLimit) {
+	if out, err := store(ctx, c, it, in.LaterChange, true); !errors.Is(err, engine.ErrRecordLimit) {
 		return out, err
 	}
-	if err := c.Update(ctx, func(u *core.Update) error { return removeOldestReminded(u, c.Who.User) }); err != nil {
+	if err := c.Update(ctx, func(u *engine.Update) error { return removeOldestReminded(u, c.Who.User) }); err != nil {
 		return LaterItem{}, err
 	}
 	return store(ctx, c, it, in.LaterChange, true)
@@ -178,8 +178,8 @@ func store(ctx context.Context, c *feature.Call, it item, in LaterChange, curren
 	}
 	out, newVersion := it.view(), c.Engine.TokenID()
 	var old item
-	err := c.Update(ctx, func(u *core.Update) (err error) {
-		if old, err = changeable(u, c.Who.User, it.ID); err != nil && (err != core.ErrNotFound || !it.Version.IsZero()) {
+	err := c.Update(ctx, func(u *engine.Update) (err error) {
+		if old, err = changeable(u, c.Who.User, it.ID); err != nil && (err != engine.ErrNotFound || !it.Version.IsZero()) {
 			return err
 		}
 		it.Confirmed = u.Now()
@@ -203,14 +203,14 @@ func (it *item) mayStillFire(ctx context.Context, c *feature.Call, current bool)
 	return err != nil || !sent.Message.IsZero() || it.Due <= max(after(e, 0), e.Newest().Time())
 }
 
-func (it *item) setTime(e *core.Engine, in LaterChange) error {
+func (it *item) setTime(e *engine.Engine, in LaterChange) error {
 	switch now := after(e, 0); {
 	case in.At != nil && in.In != nil:
 		return feature.Invalid("in_s", "malformed", "set either at or in_s")
 	case in.In != nil && (*in.In < 0 || *in.In > int64(maxAhead.Seconds())):
 		return feature.Invalid("in_s", "malformed", "in_s must be a number of seconds, up to a year")
 	case in.In != nil:
-		it.At = now + core.Time(*in.In*1000)
+		it.At = now + engine.Time(*in.In*1000)
 	case in.At != nil && (*in.At < now || *in.At > after(e, maxAhead)):
 		return feature.Invalid("at", "malformed", "the time must be in the future, and at most a year ahead")
 	case in.At != nil:
@@ -225,13 +225,13 @@ func (it *item) setTime(e *core.Engine, in LaterChange) error {
 }
 
 // check refuses an item that could not fire now.
-func (it *item) check(e *core.Engine, who *core.Identity) (err error) {
+func (it *item) check(e *engine.Engine, who *engine.Identity) (err error) {
 	switch limit := e.Config().MaxMessage; {
 	case it.Kind != kindMessage && it.Kind != kindReminder:
 		return feature.Invalid("kind", "unknown", "kind must be message or reminder")
 	case it.Room.IsZero() && (it.Kind == kindMessage || !it.Message.IsZero()):
 		return feature.Invalid("room", "required", "room is missing")
-	case !core.IsVisible(it.body) && it.Link == "":
+	case !engine.IsVisible(it.body) && it.Link == "":
 		return feature.Invalid("body", "required", "body is missing")
 	case it.ThreadOnly && it.Message.IsZero():
 		return feature.Invalid("message", "required", "thread_only needs message: the root of the thread")
@@ -239,19 +239,19 @@ func (it *item) check(e *core.Engine, who *core.Identity) (err error) {
 		return feature.Invalid("body", "too_long", fmt.Sprintf("a message may have at most %d bytes", limit))
 	case it.Kind == kindReminder && e.AppMode():
 		return errInApp
-	case it.Keep && !it.Version.IsZero() && core.IsVisible(it.body): // a note can be snoozed after its subject is gone
-		return core.CheckText("body", it.body, 0, maxNote)
+	case it.Keep && !it.Version.IsZero() && engine.IsVisible(it.body): // a note can be snoozed after its subject is gone
+		return engine.CheckText("body", it.body, 0, maxNote)
 	case it.Kind == kindReminder:
-		return cmp.Or(core.CheckText("body", it.body, 0, maxNote), it.checkSubject(e, who))
+		return cmp.Or(engine.CheckText("body", it.body, 0, maxNote), it.checkSubject(e, who))
 	}
-	if _, err = e.Authorize(who, it.Room, core.RightPost); err == nil && !it.Message.IsZero() {
-		_, err = e.ThreadRoot(it.Room, it.Message, core.ID{})
+	if _, err = e.Authorize(who, it.Room, engine.RightPost); err == nil && !it.Message.IsZero() {
+		_, err = e.ThreadRoot(it.Room, it.Message, engine.ID{})
 	}
 	return err
 }
 
 // checkSubject returns nil if the user can read the message of a reminder, or it has none.
-func (it *item) checkSubject(e *core.Engine, who *core.Identity) error {
+func (it *item) checkSubject(e *engine.Engine, who *engine.Identity) error {
 	if it.Message.IsZero() {
 		return nil
 	}
@@ -260,10 +260,10 @@ func (it *item) checkSubject(e *core.Engine, who *core.Identity) error {
 }
 
 // changeable returns an item that no node is firing, without its text.
-func changeable(u *core.Update, user, id core.ID) (item, error) {
+func changeable(u *engine.Update, user, id engine.ID) (item, error) {
 	it, found, err := items.GetOf(u, user, id.String())
 	if !found {
-		return it, core.FirstError(err, core.ErrNotFound)
+		return it, engine.FirstError(err, engine.ErrNotFound)
 	}
 	if it.Due <= u.Now() {
 		return it, errDue
@@ -274,7 +274,7 @@ func changeable(u *core.Update, user, id core.ID) (item, error) {
 func cancel(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
 	current := c.Engine.CatchUpWithMajority(ctx)
 	var old item
-	err := c.Update(ctx, func(u *core.Update) (err error) {
+	err := c.Update(ctx, func(u *engine.Update) (err error) {
 		if old, err = changeable(u, c.Who.User, c.Object); err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/later"
@@ -48,18 +48,18 @@ func (x team) pass(after time.Duration) {
 	x.Must(later.FireDue(x.T.Context(), x.Engine, leads))
 }
 
-func (x team) notes() core.ID { return x.IDIn(x.Do(enginetest.As(x.Bob), "openNotes", "")) }
+func (x team) notes() engine.ID { return x.IDIn(x.Do(enginetest.As(x.Bob), "openNotes", "")) }
 
-func (x team) bodies(room core.ID) (all []string) {
-	page, err := x.Store().History(room, core.Range{Limit: core.MaxPage}, core.ID{})
-	x.Must(core.IgnoreNotFound(err))
+func (x team) bodies(room engine.ID) (all []string) {
+	page, err := x.Store().History(room, engine.Range{Limit: engine.MaxPage}, engine.ID{})
+	x.Must(engine.IgnoreNotFound(err))
 	for _, m := range page.Items {
 		all = append(all, m.Body)
 	}
 	return all
 }
 
-func (x team) has(room core.ID, want ...string) {
+func (x team) has(room engine.ID, want ...string) {
 	x.T.Helper()
 	if got := x.bodies(room); !slices.Equal(got, want) {
 		x.T.Fatalf("the room has %.80q, want %.80q", got, want)
@@ -69,7 +69,7 @@ func (x team) has(room core.ID, want ...string) {
 func (x team) nothingIsLeft() {
 	x.T.Helper()
 	for _, d := range later.Feature.Records {
-		for _, owner := range []core.ID{{}, x.Bob.User} {
+		for _, owner := range []engine.ID{{}, x.Bob.User} {
 			if left, err := x.Store().Records(owner, d.Name); err != nil || len(left) > 0 {
 				x.T.Errorf("records remain: %+v, %v", left, err)
 			}
@@ -82,19 +82,19 @@ func TestScheduledMessage(t *testing.T) {
 	longest := "a" + strings.Repeat("<é", (x.Config().MaxMessage-1)/3)
 	first, moved, cancelled := x.add(x.message(longest)), x.add(x.message("tpyo")), x.add(x.message("never"))
 	x.Do(moved, "changeLater", `{"body":"typo","in_s":10800}`)
-	x.Refused(feature.Call{Who: x.Ann, Object: cancelled.Object}, "cancelLater", "", core.CodeNotFound)
+	x.Refused(feature.Call{Who: x.Ann, Object: cancelled.Object}, "cancelLater", "", engine.CodeNotFound)
 	x.Do(cancelled, "cancelLater", "")
 	x.AddPost(x.Ann, x.Tea, "@bob")
 	x.pass(time.Minute)
 	x.Ahead.Add(int64(time.Hour))
 	x.Must(later.FireDue(t.Context(), x.Engine, func() bool { return false }))
 	x.has(x.Tea, "@bob")
-	x.Refused(first, "cancelLater", "", core.CodeConflict)
+	x.Refused(first, "cancelLater", "", engine.CodeConflict)
 	x.pass(0)
 	x.has(x.Tea, "@bob", longest)
 	x.pass(3 * time.Hour)
 	x.has(x.Tea, "@bob", longest, "typo")
-	x.Refused(moved, "changeLater", `{"in_s":5}`, core.CodeNotFound)
+	x.Refused(moved, "changeLater", `{"in_s":5}`, engine.CodeNotFound)
 	x.nothingIsLeft()
 	if room, err := x.Room(x.Bob, x.Tea); err != nil || room.Mentions != 1 {
 		t.Errorf("the author has %d unread mentions: %v", room.Mentions, err)
@@ -109,14 +109,14 @@ func TestBadInput(t *testing.T) {
 		`{"kind":"reminder","body":"a"}`, `{"kind":"reminder","body":"a","in_s":-1}`, `{"kind":"reminder","body":"a","in_s":9223372036854775807}`,
 		`{"kind":"reminder","body":"a","at":"2020-01-01T00:00:00Z"}`, `{"kind":"reminder","body":"a","at":"2999-01-01T00:00:00Z"}`,
 	} {
-		x.Refused(bob, "addLater", input, core.CodeInvalidField)
+		x.Refused(bob, "addLater", input, engine.CodeInvalidField)
 	}
-	x.Refused(enginetest.As(x.Cyd), "addLater", x.message("a"), core.CodeForbidden)
+	x.Refused(enginetest.As(x.Cyd), "addLater", x.message("a"), engine.CodeForbidden)
 	x.nothingIsLeft()
 	for i := range 200 {
 		x.add(fmt.Sprintf(`{"kind":"reminder","body":"%d","in_s":%d,"nonce":"%d"}`, i, 1000*(200-i), i/2))
 	}
-	x.Refused(bob, "addLater", x.message("a"), core.CodeConflict)
+	x.Refused(bob, "addLater", x.message("a"), engine.CodeConflict)
 	var list later.LaterList
 	if x.Must(json.Unmarshal([]byte(x.Do(bob, "listLater", "")), &list)); len(list.Items) != 100 || list.Items[0].Body != "199" {
 		t.Errorf("the list is %+v", list.Items)
@@ -173,7 +173,7 @@ func TestReminders(t *testing.T) {
 	x := newTeam(t)
 	kept, deleted := x.AddPost(x.Ann, x.Tea, "kept"), x.AddPost(x.Ann, x.Tea, "deleted")
 	for i, note := range []string{"reply", "ask", ""} {
-		x.add(fmt.Sprintf(`{"kind":"reminder","room":"%s","message":"%s","body":%q,"in_s":3600,"page_url":"https://chat.example.org/"}`, x.Tea, []core.ID{kept.ID, deleted.ID}[min(i, 1)], note))
+		x.add(fmt.Sprintf(`{"kind":"reminder","room":"%s","message":"%s","body":%q,"in_s":3600,"page_url":"https://chat.example.org/"}`, x.Tea, []engine.ID{kept.ID, deleted.ID}[min(i, 1)], note))
 	}
 	x.Succeeds(x.Delete(t.Context(), x.Ann, x.Tea, deleted.ID))
 	x.pass(48 * time.Hour)
@@ -182,7 +182,7 @@ func TestReminders(t *testing.T) {
 	if room, err := x.Room(x.Bob, x.notes()); err != nil || room.Unread != 3 {
 		t.Errorf("%d reminders are unread: %v", room.Unread, err)
 	}
-	page, err := x.History(x.Bob, x.notes(), core.Range{Limit: 10})
+	page, err := x.History(x.Bob, x.notes(), engine.Range{Limit: 10})
 	x.Must(err)
 	rule := notify.NewRule(x.Engine, 0)
 	defer rule.Close()
@@ -194,7 +194,7 @@ func TestReminders(t *testing.T) {
 
 	x.add(`{"kind":"reminder","body":"by a thief","in_s":3600}`)
 	x.pass(time.Minute)
-	x.Succeeds(x.Write(t.Context(), func(b *core.Batch) error { return accounts.LockOut(b, x.Bob.User) }))
+	x.Succeeds(x.Write(t.Context(), func(b *engine.Batch) error { return accounts.LockOut(b, x.Bob.User) }))
 	if x.pass(2 * time.Hour); slices.Contains(x.bodies(x.notes()), "by a thief") {
 		t.Error("a reminder has outlasted the recovery")
 	}
@@ -225,7 +225,7 @@ func TestKeptReminder(t *testing.T) {
 	x.pass(31 * 24 * time.Hour)
 	x.has(x.notes(), "pay", alarm, "pay now", alarm)
 	x.nothingIsLeft()
-	x.Refused(feature.Call{Who: x.Bob, Query: url.Values{"keep": {"yes"}}}, "addLater", x.message("a"), core.CodeInvalidField)
+	x.Refused(feature.Call{Who: x.Bob, Query: url.Values{"keep": {"yes"}}}, "addLater", x.message("a"), engine.CodeInvalidField)
 }
 
 func TestRemindedGivesWay(t *testing.T) {
@@ -240,13 +240,13 @@ func TestRemindedGivesWay(t *testing.T) {
 	x.Shows(page, "listLater", "older", false)
 	x.Shows(page, "listLater", "newer", true)
 	x.add(x.message("a"))
-	x.Refused(page, "addLater", x.message("a"), core.CodeConflict)
+	x.Refused(page, "addLater", x.message("a"), engine.CodeConflict)
 }
 
 func TestPacing(t *testing.T) {
 	x := newTeam(t)
-	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, core.RoleMember))
-	for _, who := range []*core.Identity{x.Ann, x.Bob, x.Cyd} {
+	x.Succeeds(rooms.SetMember(t.Context(), x.Engine, x.Ann, x.Tea, x.Cyd.User, engine.RoleMember))
+	for _, who := range []*engine.Identity{x.Ann, x.Bob, x.Cyd} {
 		for range 6 {
 			x.Do(enginetest.As(who), "addLater", x.message("hello"))
 		}
@@ -273,7 +273,7 @@ func TestFiresOnce(t *testing.T) {
 	var onClock atomic.Pointer[func()]
 	onClock.Store(new(func() {}))
 	now := x.Config().Now
-	cfg := core.Config{Now: func() time.Time {
+	cfg := engine.Config{Now: func() time.Time {
 		(*onClock.Load())()
 		return now()
 	}}
@@ -340,7 +340,7 @@ func TestSuspensionPauses(t *testing.T) {
 	refused := bob
 	refused.Refusal = "no group"
 	_, _, err := providers.SignInProvided(t.Context(), x.Engine, refused, "")
-	enginetest.Refusal(t, err, core.CodeForbidden)
+	enginetest.Refusal(t, err, engine.CodeForbidden)
 	x.pass(3 * time.Hour)
 	x.pass(3 * 24 * time.Hour)
 	x.has(notes, "A scheduled message was not sent.")

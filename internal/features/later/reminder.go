@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
@@ -16,8 +16,8 @@ import (
 
 const reminderPrefix = `{"klatch":{"event":"reminder","note":"`
 
-func (it *item) remind(ctx context.Context, e *core.Engine, who *core.Identity) error {
-	alarm, err1 := it.posted(e, core.SystemUserID)
+func (it *item) remind(ctx context.Context, e *engine.Engine, who *engine.Identity) error {
+	alarm, err1 := it.posted(e, engine.SystemUserID)
 	note, err2 := it.posted(e, who.User)
 	err := cmp.Or(err1, err2)
 	if err != nil || !alarm.Message.IsZero() {
@@ -36,39 +36,39 @@ func (it *item) remind(ctx context.Context, e *core.Engine, who *core.Identity) 
 		}
 	}
 	data := reminderPrefix + note.Message.String() + `"}}`
-	_, _, err = e.PostSystem(ctx, core.TheOperator, core.NewMessage{Room: note.Room, Body: "Your reminder is due.", Data: data, Nonce: it.nonce()})
+	_, _, err = e.PostSystem(ctx, engine.TheOperator, engine.NewMessage{Room: note.Room, Body: "Your reminder is due.", Data: data, Nonce: it.nonce()})
 	return err
 }
 
 // postNote leaves out a subject that the user can no longer read. A reminder outlasts a new password, but not a recovery.
-func (it *item) postNote(ctx context.Context, e *core.Engine, who *core.Identity) (none core.MessageRef, _ error) {
-	if ended, _, err := core.SessionEnds.GetOf(e.Store(), who.User, ""); err != nil || it.Confirmed < ended {
-		return none, core.FirstError(err, errSignedOut)
+func (it *item) postNote(ctx context.Context, e *engine.Engine, who *engine.Identity) (none engine.MessageRef, _ error) {
+	if ended, _, err := engine.SessionEnds.GetOf(e.Store(), who.User, ""); err != nil || it.Confirmed < ended {
+		return none, engine.FirstError(err, errSignedOut)
 	}
 	body := it.body
 	if err := it.checkSubject(e, who); err == nil {
 		body += "\n" + it.Link
-	} else if !core.Denied(err) {
+	} else if !engine.Denied(err) {
 		return none, err
 	}
-	if !core.IsVisible(body) {
+	if !engine.IsVisible(body) {
 		return none, errGone
 	}
 	notes, _, err := rooms.OpenOwn(ctx, e, who.User, rooms.Notes)
 	if err != nil {
 		return none, err
 	}
-	m, _, err := e.Post(core.Unattended(ctx), who, core.NewMessage{Room: notes, Body: strings.TrimSpace(body), Nonce: it.nonce()})
-	return core.MessageRef{Room: notes, Message: m.ID}, err
+	m, _, err := e.Post(engine.Unattended(ctx), who, engine.NewMessage{Room: notes, Body: strings.TrimSpace(body), Nonce: it.nonce()})
+	return engine.MessageRef{Room: notes, Message: m.ID}, err
 }
 
 // WithNote returns the body of a message for a notification, in which a reminder shows its note.
-func WithNote(from core.Reader, m core.Message) string {
+func WithNote(from engine.Reader, m engine.Message) string {
 	if !m.System || !strings.HasPrefix(string(m.Data), reminderPrefix) {
 		return m.Body
 	}
-	var data struct{ Klatch struct{ Note core.ID } }
-	_ = json.Unmarshal(m.Data, &data)                            // other data names no message
-	note, _ := from.Message(m.Room, data.Klatch.Note, core.ID{}) // if it is gone, the body is empty
+	var data struct{ Klatch struct{ Note engine.ID } }
+	_ = json.Unmarshal(m.Data, &data)                              // other data names no message
+	note, _ := from.Message(m.Room, data.Klatch.Note, engine.ID{}) // if it is gone, the body is empty
 	return "⏰\n" + cmp.Or(note.Body, m.Body)
 }

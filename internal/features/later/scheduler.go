@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/seen"
@@ -29,14 +29,14 @@ const (
 )
 
 var (
-	errLate      = &core.Error{Code: core.CodeConflict, Message: "the server could not send it within a day"}
-	errSignedOut = &core.Error{Code: core.CodeForbidden, Message: "your password changed, or you were signed out everywhere, after it was scheduled"}
-	errSuspended = &core.Error{Code: core.CodeForbidden, Message: "your account was suspended when it was due"}
-	errPaused    = &core.Error{Code: core.CodeUnavailable, Message: "the account has just been suspended"}
-	errGone      = &core.Error{Code: core.CodeNotFound, Message: "its room or message was deleted, or you are no longer in that room"}
+	errLate      = &engine.Error{Code: engine.CodeConflict, Message: "the server could not send it within a day"}
+	errSignedOut = &engine.Error{Code: engine.CodeForbidden, Message: "your password changed, or you were signed out everywhere, after it was scheduled"}
+	errSuspended = &engine.Error{Code: engine.CodeForbidden, Message: "your account was suspended when it was due"}
+	errPaused    = &engine.Error{Code: engine.CodeUnavailable, Message: "the account has just been suspended"}
+	errGone      = &engine.Error{Code: engine.CodeNotFound, Message: "its room or message was deleted, or you are no longer in that room"}
 )
 
-func start(e *core.Engine, _ feature.Settings) (func() error, error) {
+func start(e *engine.Engine, _ feature.Settings) (func() error, error) {
 	var warned time.Time
 	return feature.Periodically(e, "later", tick, func(ctx context.Context, leads func() bool) {
 		if err := FireDue(ctx, e, leads); err != nil && ctx.Err() == nil && time.Since(warned) > time.Minute {
@@ -47,7 +47,7 @@ func start(e *core.Engine, _ feature.Settings) (func() error, error) {
 }
 
 // FireDue makes one pass. leads reports whether this node may fire, and has its peers' events.
-func FireDue(ctx context.Context, e *core.Engine, leads func() bool) error {
+func FireDue(ctx context.Context, e *engine.Engine, leads func() bool) error {
 	byUser, err := dueEntries(e)
 	if err != nil || len(byUser) == 0 || !leads() {
 		return err
@@ -66,10 +66,10 @@ func FireDue(ctx context.Context, e *core.Engine, leads func() bool) error {
 }
 
 // dueEntries returns the entries of one pass, each user's in order.
-func dueEntries(e *core.Engine) (map[core.ID][]entry, error) {
-	byUser, byRoom, taken, until := map[core.ID][]entry{}, map[core.ID]int{}, 0, after(e, -tick)
-	for key, n := "", 1; ; n = core.MaxPage {
-		page, err := e.Store().RecordsAfter(core.ID{}, index.Name, key, n)
+func dueEntries(e *engine.Engine) (map[engine.ID][]entry, error) {
+	byUser, byRoom, taken, until := map[engine.ID][]entry{}, map[engine.ID]int{}, 0, after(e, -tick)
+	for key, n := "", 1; ; n = engine.MaxPage {
+		page, err := e.Store().RecordsAfter(engine.ID{}, index.Name, key, n)
 		for _, r := range page {
 			due, _, err := index.Decode(nil, &r)
 			if key = r.Key; err != nil || due.Due > until || taken == perPass {
@@ -93,28 +93,28 @@ func dueEntries(e *core.Engine) (map[core.ID][]entry, error) {
 }
 
 // waitsForSignOn reports whether an entry is a reminder that stays due because its user is suspended.
-func (due entry) waitsForSignOn(e *core.Engine) (bool, error) {
+func (due entry) waitsForSignOn(e *engine.Engine) (bool, error) {
 	if !due.Room.IsZero() || due.Due < after(e, -keepEnded) {
 		return false, nil
 	}
 	return isSuspended(e, due.User)
 }
 
-func isSuspended(e *core.Engine, user core.ID) (bool, error) {
+func isSuspended(e *engine.Engine, user engine.ID) (bool, error) {
 	st, err := e.Store().Standing(user)
-	return st.Suspended, core.IgnoreNotFound(err)
+	return st.Suspended, engine.IgnoreNotFound(err)
 }
 
 // fire sends an entry's item, and then removes it, postpones it or marks it as failed or reminded.
-func (due entry) fire(ctx context.Context, e *core.Engine) error {
+func (due entry) fire(ctx context.Context, e *engine.Engine) error {
 	it, err := load(e.Store(), due.User, due.ID)
-	if core.IgnoreNotFound(err) != nil {
+	if engine.IgnoreNotFound(err) != nil {
 		return err
 	}
 	var failed error
 	waits := it.Version == due.Version && it.Failure == "" && !it.Reminded
 	if waits {
-		failed = it.send(ctx, e, &core.Identity{User: due.User})
+		failed = it.send(ctx, e, &engine.Identity{User: due.User})
 	}
 	if failed != nil {
 		if err := cmp.Or(ctx.Err(), it.afterFailure(ctx, e, due.User, failed)); err != nil {
@@ -126,7 +126,7 @@ func (due entry) fire(ctx context.Context, e *core.Engine) error {
 	if stays { // a snooze needs a new nonce, also on a node that does not know Reminded
 		it.Reminded, it.Due, it.Nonce = true, after(e, keepEnded), newVersion
 	}
-	_, err = e.Update(ctx, func(u *core.Update) error {
+	_, err = e.Update(ctx, func(u *engine.Update) error {
 		switch stored, _, err := items.GetOf(u, due.User, due.ID.String()); {
 		case err != nil || stored.Version != due.Version:
 			return cmp.Or(err, due.discard(u, due.User))
@@ -139,26 +139,26 @@ func (due entry) fire(ctx context.Context, e *core.Engine) error {
 }
 
 // afterFailure sets the time of the next attempt, or gives up and tells the user.
-func (it *item) afterFailure(ctx context.Context, e *core.Engine, user core.ID, failed error) error {
-	refusal := core.AsError(failed)
+func (it *item) afterFailure(ctx context.Context, e *engine.Engine, user engine.ID, failed error) error {
+	refusal := engine.AsError(failed)
 	switch {
-	case refusal.Code == core.CodeUnavailable, refusal.Code == core.CodeNotCaughtUp:
+	case refusal.Code == engine.CodeUnavailable, refusal.Code == engine.CodeNotCaughtUp:
 		return failed // the post may have been stored, so the item stays due, and cannot be cancelled
-	case refusal.RetryAfter > 0, refusal.Code == core.CodeInternal, slices.Contains(refusal.Fields, feature.Unchecked):
+	case refusal.RetryAfter > 0, refusal.Code == engine.CodeInternal, slices.Contains(refusal.Fields, feature.Unchecked):
 		it.Due = after(e, max(minRetry, refusal.RetryAfter, e.Now().Sub(it.At.Std())/4))
 		return nil
-	case refusal.Code == core.CodeNotFound:
+	case refusal.Code == engine.CodeNotFound:
 		refusal = errGone
 	}
 	it.Due, it.Failure = after(e, keepEnded), feature.Clip(refusal.Message, 300)
-	if e.AppMode() || refusal != errSuspended && e.Refuses(&core.Identity{User: user}) {
+	if e.AppMode() || refusal != errSuspended && e.Refuses(&engine.Identity{User: user}) {
 		return nil
 	}
 	notes, _, err := rooms.OpenOwn(ctx, e, user, rooms.Notes)
 	if err == nil {
-		_, _, err = e.PostSystem(ctx, core.TheOperator, core.NewMessage{Room: notes, Body: "A scheduled message was not sent.", Data: notSentData, Nonce: "unsent-" + it.Version.String()})
+		_, _, err = e.PostSystem(ctx, engine.TheOperator, engine.NewMessage{Room: notes, Body: "A scheduled message was not sent.", Data: notSentData, Nonce: "unsent-" + it.Version.String()})
 	}
-	if err != nil && core.Denied(err) { // the list still shows the failure
+	if err != nil && engine.Denied(err) { // the list still shows the failure
 		return nil
 	}
 	return err
@@ -167,16 +167,16 @@ func (it *item) afterFailure(ctx context.Context, e *core.Engine, user core.ID, 
 func (it *item) nonce() string { return "later-" + it.Nonce.String() }
 
 // posted returns the message that an earlier attempt has posted as an author, however long ago; or zero.
-func (it *item) posted(e *core.Engine, author core.ID) (core.MessageRef, error) {
+func (it *item) posted(e *engine.Engine, author engine.ID) (engine.MessageRef, error) {
 	found, _, err := e.Store().Nonce(author, it.nonce())
 	if len(found) == 0 {
-		return core.MessageRef{}, err
+		return engine.MessageRef{}, err
 	}
 	return found[0], err
 }
 
 // send posts an item, unless an earlier attempt has.
-func (it *item) send(ctx context.Context, e *core.Engine, who *core.Identity) error {
+func (it *item) send(ctx context.Context, e *engine.Engine, who *engine.Identity) error {
 	if it.Kind == kindReminder {
 		return it.remind(ctx, e, who)
 	}
@@ -184,7 +184,7 @@ func (it *item) send(ctx context.Context, e *core.Engine, who *core.Identity) er
 		return err
 	}
 	_, changed, err1 := e.Store().Credentials(who.User)
-	ended, _, err2 := core.SessionEnds.GetOf(e.Store(), who.User, "")
+	ended, _, err2 := engine.SessionEnds.GetOf(e.Store(), who.User, "")
 	suspended, err3 := isSuspended(e, who.User)
 	switch err := cmp.Or(err1, err2, err3); {
 	case err != nil:
@@ -198,6 +198,6 @@ func (it *item) send(ctx context.Context, e *core.Engine, who *core.Identity) er
 	case it.At < after(e, -maxLate):
 		return errLate
 	}
-	_, _, err := seen.PostUnattended(ctx, e, who, core.NewMessage{Room: it.Room, Body: it.body, ReplyTo: it.Message, ThreadOnly: it.ThreadOnly, Nonce: it.nonce()})
+	_, _, err := seen.PostUnattended(ctx, e, who, engine.NewMessage{Room: it.Room, Body: it.body, ReplyTo: it.Message, ThreadOnly: it.ThreadOnly, Nonce: it.nonce()})
 	return err
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/later"
@@ -14,7 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-func (x team) notifies(m core.Message, want bool) {
+func (x team) notifies(m engine.Message, want bool) {
 	x.T.Helper()
 	x.Shows(feature.Call{Who: x.Bob, Room: m.Room, Message: m.ID}, "getMessageNotification", `"reason"`, want)
 }
@@ -25,8 +25,8 @@ func TestScheduledReplyReadsNothing(t *testing.T) {
 	box.Mailer.DigestEvery = time.Hour
 	x.GiveAddress(x.Bob.User, "bob", true)
 	root := x.AddPost(x.Ann, x.Tea, "a thread").ID
-	reply := func(who *core.Identity, body string) core.Message {
-		m, _, err := x.Post(t.Context(), who, core.NewMessage{Room: x.Tea, Body: body, ReplyTo: root, ThreadOnly: true})
+	reply := func(who *engine.Identity, body string) engine.Message {
+		m, _, err := x.Post(t.Context(), who, engine.NewMessage{Room: x.Tea, Body: body, ReplyTo: root, ThreadOnly: true})
 		x.Must(err)
 		return m
 	}

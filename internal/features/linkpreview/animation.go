@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 )
 
@@ -49,19 +49,19 @@ func measureGIF(head []byte, rest io.Reader) (*LinkAnimation, source) {
 }
 
 // SendAnimation passes the GIF of a message's preview to send, which must neither change nor keep it.
-func SendAnimation(ctx context.Context, e *core.Engine, who *core.Identity, message core.ID, send func(gif, hash []byte)) error {
+func SendAnimation(ctx context.Context, e *engine.Engine, who *engine.Identity, message engine.ID, send func(gif, hash []byte)) error {
 	m, err := messageadmin.FindMessage(e, who, message)
 	if err != nil {
 		return err
 	}
-	f := core.Slot[fetcher](e).Load()
+	f := engine.Slot[fetcher](e).Load()
 	settings, err1 := settingsOf(e)
-	s, found, err2 := current(e.Store(), core.RecordOwner{Room: m.Room, Message: message})
-	if err := core.FirstError(err1, err2); err != nil {
+	s, found, err2 := current(e.Store(), engine.RecordOwner{Room: m.Room, Message: message})
+	if err := engine.FirstError(err1, err2); err != nil {
 		return err
 	}
 	if f == nil || !settings.active() || !found || s.Animation == nil {
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	}
 	s.Source.URL = cmp.Or(s.Source.URL, s.URL)
 	return f.gifs.use(who.User, gifKey{message, s.Source}, func() []byte {

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
@@ -17,12 +17,12 @@ const (
 // readerRate bounds the downloads that one reader causes.
 var readerRate = ratelimit.Rate{PerSecond: 1. / 10, Burst: 60}
 
-var errBusy = &core.Error{Code: core.CodeUnavailable, Message: "too many animations are loading", RetryAfter: retryAfter}
+var errBusy = &engine.Error{Code: engine.CodeUnavailable, Message: "too many animations are loading", RetryAfter: retryAfter}
 
 // gifCache lets all readers of a message share one download. An entry counts from before its download
 // until after its last response, so neither slow sites nor slow readers exceed cacheBytes.
 type gifCache struct {
-	readers *ratelimit.Limiter[core.ID]
+	readers *ratelimit.Limiter[engine.ID]
 
 	mu      sync.Mutex
 	entries map[gifKey]*gifEntry
@@ -30,7 +30,7 @@ type gifCache struct {
 }
 
 type gifKey struct {
-	message core.ID
+	message engine.ID
 	source
 }
 
@@ -43,11 +43,11 @@ type gifEntry struct {
 }
 
 func newGIFCache() *gifCache {
-	return &gifCache{readers: ratelimit.NewLimiter[core.ID](readerRate, time.Now), entries: map[gifKey]*gifEntry{}}
+	return &gifCache{readers: ratelimit.NewLimiter[engine.ID](readerRate, time.Now), entries: map[gifKey]*gifEntry{}}
 }
 
 // use passes a GIF to send, and downloads it first if necessary.
-func (c *gifCache) use(reader core.ID, key gifKey, download func() []byte, send func([]byte)) error {
+func (c *gifCache) use(reader engine.ID, key gifKey, download func() []byte, send func([]byte)) error {
 	e := c.acquire(reader, key, download)
 	if e == nil {
 		return errBusy
@@ -58,13 +58,13 @@ func (c *gifCache) use(reader core.ID, key gifKey, download func() []byte, send 
 		e.users--
 	}()
 	if e.content() == nil {
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	}
 	send(e.content())
 	return nil
 }
 
-func (c *gifCache) acquire(reader core.ID, key gifKey, download func() []byte) *gifEntry {
+func (c *gifCache) acquire(reader engine.ID, key gifKey, download func() []byte) *gifEntry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if e := c.entries[key]; e != nil && e.users == 0 && e.content() == nil && time.Since(e.created) >= retryAfter {

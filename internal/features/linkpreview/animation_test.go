@@ -12,8 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -46,13 +47,13 @@ func TestAnimationIsRelayed(t *testing.T) {
 		_, _ = w.Write(testenv.GIF(40, 30, 2+int(extraFrames.Load())))
 	}))
 	t.Cleanup(site.Close)
-	c := openChat(t, core.Config{}, true)
+	c := openChat(t, engine.Config{}, true)
 	post := func(path string) *feature.Call {
 		m := c.post(site.URL + path)
 		c.await("an animation", func() bool { return c.preview(m).Animation != nil })
 		return m
 	}
-	read := func(what string, who *core.Identity, m *feature.Call, want error) {
+	read := func(what string, who *engine.Identity, m *feature.Call, want error) {
 		var got []byte
 		err := SendAnimation(t.Context(), c.Engine, who, m.Message, func(gif, _ []byte) { got = bytes.Clone(gif) })
 		if !errors.Is(err, want) || bytes.Equal(got, testenv.GIF(40, 30, 2)) != (want == nil) {
@@ -70,23 +71,23 @@ func TestAnimationIsRelayed(t *testing.T) {
 	}
 	read("the image of a page", c.ann, page, nil)
 	extraFrames.Store(1)
-	read("a file that the site has replaced", c.ann, swapped, core.ErrNotFound)
+	read("a file that the site has replaced", c.ann, swapped, engine.ErrNotFound)
 
-	_, _, err := c.Facade().UpdateRoom(t.Context(), c.ann, c.room, core.RoomChange{Private: new(true)})
+	_, _, err := rooms.UpdateRoom(t.Context(), c.Engine, c.ann, c.room, engine.RoomChange{Private: new(true)})
 	must(t, err)
-	read("an outsider", c.AddUser("eve"), direct, core.ErrNotFound)
+	read("an outsider", c.AddUser("eve"), direct, engine.ErrNotFound)
 	c.edit(direct, "<"+site.URL+"/cat.gif>")
-	read("after an edit", c.ann, direct, core.ErrNotFound)
+	read("after an edit", c.ann, direct, engine.ErrNotFound)
 	c.turn(false)
-	read("without previews", c.ann, page, core.ErrNotFound)
+	read("without previews", c.ann, page, engine.ErrNotFound)
 }
 
 func TestGIFCacheLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, content, slow := newGIFCache(), []byte("gif"), make(chan struct{})
 		use := func(what string, message int, want error) {
-			key := gifKey{core.ID{byte(message)}, source{Size: maxAnimation}}
-			if err := c.use(core.ID{}, key, func() []byte { return content }, func([]byte) { <-slow }); !errors.Is(err, want) {
+			key := gifKey{engine.ID{byte(message)}, source{Size: maxAnimation}}
+			if err := c.use(engine.ID{}, key, func() []byte { return content }, func([]byte) { <-slow }); !errors.Is(err, want) {
 				t.Errorf("%s: %v, want %v", what, err, want)
 			}
 		}
@@ -98,9 +99,9 @@ func TestGIFCacheLimits(t *testing.T) {
 		close(slow)
 		synctest.Wait()
 		content = nil
-		use("a failure", 100, core.ErrNotFound)
+		use("a failure", 100, engine.ErrNotFound)
 		content = []byte("gif")
-		use("soon after it", 100, core.ErrNotFound)
+		use("soon after it", 100, engine.ErrNotFound)
 		time.Sleep(time.Hour)
 		for i := range readerRate.Burst {
 			use("later", 100+i, nil)

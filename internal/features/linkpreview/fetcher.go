@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
@@ -35,38 +35,38 @@ type Config struct {
 }
 
 type fetcher struct {
-	engine  *core.Engine
+	engine  *engine.Engine
 	config  Config
 	client  *outbound.Client
 	log     *slog.Logger
-	authors *ratelimit.Limiter[core.ID]
+	authors *ratelimit.Limiter[engine.ID]
 	gifs    *gifCache
 	running sync.WaitGroup
 
 	mu   sync.Mutex
-	jobs map[job]*core.Event
+	jobs map[job]*engine.Event
 }
 
 type job struct {
-	of         core.RecordOwner
+	of         engine.RecordOwner
 	link, host string
 }
 
 // startService makes a node fetch previews whenever they are switched on.
-func startService(e *core.Engine, config Config) (stop func() error, err error) {
+func startService(e *engine.Engine, config Config) (stop func() error, err error) {
 	config.AllowFlag, config.timeout = "--link-previews-allow", cmp.Or(config.timeout, requestTimeout)
 	f := &fetcher{
 		engine: e, config: config, client: outbound.New(config.Config), log: e.Logger(), gifs: newGIFCache(),
-		authors: ratelimit.NewLimiter[core.ID](authorRate, time.Now), jobs: map[job]*core.Event{},
+		authors: ratelimit.NewLimiter[engine.ID](authorRate, time.Now), jobs: map[job]*engine.Event{},
 	}
-	core.Slot[fetcher](e).Store(f)
+	engine.Slot[fetcher](e).Store(f)
 	ctx, cancel := context.WithCancel(context.Background())
 	f.running.Go(func() { f.run(ctx) })
 	return func() error {
 		cancel()
 		f.running.Wait()
 		f.client.Close()
-		core.Slot[fetcher](e).Store(nil)
+		engine.Slot[fetcher](e).Store(nil)
 		return nil
 	}, nil
 }
@@ -77,7 +77,7 @@ func (f *fetcher) run(ctx context.Context) {
 	changed, unwatch := enabled.Watch(f.engine)
 	defer unwatch()
 	for ctx.Err() == nil {
-		if _, found, err := enabled.Get(f.engine.Store(), core.OfServer, ""); found || err != nil {
+		if _, found, err := enabled.Get(f.engine.Store(), engine.OfServer, ""); found || err != nil {
 			f.consume(ctx)
 			return
 		}
@@ -89,8 +89,8 @@ func (f *fetcher) run(ctx context.Context) {
 }
 
 func (f *fetcher) consume(ctx context.Context) {
-	stop, err := f.engine.Consume(core.Consumer{
-		Name: consumerName, Kinds: []core.Kind{core.KindPosted, core.KindEdited}, Handle: f.handle, Unfinished: f.unfinished,
+	stop, err := f.engine.Consume(engine.Consumer{
+		Name: consumerName, Kinds: []engine.Kind{engine.KindPosted, engine.KindEdited}, Handle: f.handle, Unfinished: f.unfinished,
 	})
 	if err != nil {
 		f.log.Warn("this node fetches no link previews", "err", err)
@@ -100,14 +100,14 @@ func (f *fetcher) consume(ctx context.Context) {
 	stop()
 }
 
-func (f *fetcher) handle(ctx context.Context, ev *core.Event) error {
-	of := core.RecordOwner{Room: ev.Room, Message: ev.ID()}
+func (f *fetcher) handle(ctx context.Context, ev *engine.Event) error {
+	of := engine.RecordOwner{Room: ev.Room, Message: ev.ID()}
 	switch p := ev.Payload.(type) {
-	case *core.Posted:
+	case *engine.Posted:
 		if !mayHaveLink(p.Body) {
 			return nil
 		}
-	case *core.Edited:
+	case *engine.Edited:
 		of.Message = p.Message
 	}
 	link, err := wantedLink(f.engine.Store(), of)
@@ -119,7 +119,7 @@ func (f *fetcher) handle(ctx context.Context, ev *core.Event) error {
 		return err
 	}
 	if found {
-		if _, err := f.engine.Update(ctx, func(u *core.Update) error { return discard(u, of) }); err != nil {
+		if _, err := f.engine.Update(ctx, func(u *engine.Update) error { return discard(u, of) }); err != nil {
 			return err
 		}
 	}
@@ -134,7 +134,7 @@ func (f *fetcher) handle(ctx context.Context, ev *core.Event) error {
 }
 
 // admit registers a job, unless it is running or exceeds a limit.
-func (f *fetcher) admit(j job, ev *core.Event) bool {
+func (f *fetcher) admit(j job, ev *engine.Event) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	ofAuthor, ofHost := 0, 0
@@ -166,17 +166,17 @@ func (f *fetcher) fetch(ctx context.Context, j job) {
 	}()
 	p, thumbnail, err := f.describe(ctx, j.link)
 	if err == nil && p.Title != "" && ctx.Err() == nil {
-		_, err = f.engine.Update(ctx, func(u *core.Update) error { return save(u, j.of, p, thumbnail) })
+		_, err = f.engine.Update(ctx, func(u *engine.Update) error { return save(u, j.of, p, thumbnail) })
 	}
 	if err != nil {
 		f.log.Debug("a link gets no preview", "message", j.of.Message, "err", err)
 	}
 }
 
-func (f *fetcher) unfinished() map[core.Origin]uint64 {
+func (f *fetcher) unfinished() map[engine.Origin]uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	lowest := map[core.Origin]uint64{}
+	lowest := map[engine.Origin]uint64{}
 	for _, ev := range f.jobs {
 		lowest[ev.Origin] = min(ev.Seq, cmp.Or(lowest[ev.Origin], ev.Seq))
 	}

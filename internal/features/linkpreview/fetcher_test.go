@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
@@ -175,12 +175,12 @@ func TestLoopbackNeedsPermission(t *testing.T) {
 type chat struct {
 	*enginetest.Node
 	t    testing.TB
-	ann  *core.Identity
-	room core.ID
+	ann  *engine.Identity
+	room engine.ID
 	stop func() error
 }
 
-func openChat(t testing.TB, config core.Config, on bool) *chat {
+func openChat(t testing.TB, config engine.Config, on bool) *chat {
 	c := &chat{Node: enginetest.Open(t, config), t: t}
 	c.ann = c.AddAdmin("ann")
 	c.room = c.AddRoom("tea", c.ann)
@@ -213,7 +213,7 @@ func (c *chat) edit(m *feature.Call, body string) {
 
 func (c *chat) preview(m *feature.Call) LinkPreview {
 	r, err := get(c.t.Context(), m, feature.None{})
-	if must(c.t, core.IgnoreNotFound(err)); r.Preview == nil {
+	if must(c.t, engine.IgnoreNotFound(err)); r.Preview == nil {
 		return LinkPreview{}
 	}
 	return *r.Preview
@@ -248,14 +248,14 @@ func TestPreviewEndsWithItsLink(t *testing.T) {
 		"expiry": func(c *chat, _ *feature.Call) error {
 			_, err := c.EnableExpiry(t.Context())
 			must(c.t, err)
-			_, _, err = c.Expire(t.Context(), c.room, core.Time(time.Now().Add(time.Hour).UnixMilli()))
+			_, _, err = c.Expire(t.Context(), c.room, engine.Time(time.Now().Add(time.Hour).UnixMilli()))
 			return err
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := openChat(t, core.Config{}, true)
+			c := openChat(t, engine.Config{}, true)
 			m := c.post(link)
-			c.await("the preview", func() bool { return len(c.preview(m).Image) > core.MaxRecordValue })
+			c.await("the preview", func() bool { return len(c.preview(m).Image) > engine.MaxRecordValue })
 			late := c.preview(m)
 			if r, err := Of(c.Engine, c.room, m.Message); err != nil || *r.Preview != late {
 				t.Errorf("the details of its page have %+v, %v", r, err)
@@ -269,7 +269,7 @@ func TestPreviewEndsWithItsLink(t *testing.T) {
 			if after.Preview != nil {
 				t.Error("the details of its page keep the preview")
 			}
-			_, err = c.Update(t.Context(), func(u *core.Update) error { return save(u, m.OfMessage(), stored{LinkPreview: late}, []byte("late")) })
+			_, err = c.Update(t.Context(), func(u *engine.Update) error { return save(u, m.OfMessage(), stored{LinkPreview: late}, []byte("late")) })
 			must(t, err)
 			_, err = c.Storage.Erase(t.Context(), c.post("later").Message, nil)
 			must(t, err)
@@ -277,7 +277,7 @@ func TestPreviewEndsWithItsLink(t *testing.T) {
 				must(t, err)
 				ev, err := entry.Load()
 				must(t, err)
-				if p, ok := ev.Payload.(*core.RecordSet); ok && p.Value != "" && (p.Type == previews.Name || p.Type == chunks.Name) {
+				if p, ok := ev.Payload.(*engine.RecordSet); ok && p.Value != "" && (p.Type == previews.Name || p.Type == chunks.Name) {
 					t.Errorf("after an erasure the log has %s %.40s", p.Type, p.Value)
 				}
 			}
@@ -287,7 +287,7 @@ func TestPreviewEndsWithItsLink(t *testing.T) {
 
 func TestSlowSiteDelaysNothingAndSurvivesAStop(t *testing.T) {
 	slow, quick := openSite(t), openSite(t)
-	c := openChat(t, core.Config{}, true)
+	c := openChat(t, engine.Config{}, true)
 	first, second := c.post(slow.url+"/slow"), c.post(quick.url+"/title")
 	c.await("the later preview", func() bool { return c.preview(second).Title == "Only a title" })
 	c.edit(second, quick.url+"/latin1")
@@ -303,13 +303,13 @@ func TestSlowSiteDelaysNothingAndSurvivesAStop(t *testing.T) {
 
 func TestOff(t *testing.T) {
 	s := openSite(t)
-	c := openChat(t, core.Config{}, false)
+	c := openChat(t, engine.Config{}, false)
 	if c.post(s.url + "/title"); len(c.Stats().Consumers) > 0 {
 		t.Error("a consumer runs although previews were never on")
 	}
 	c.turn(true)
 	c.turn(false)
-	for _, c := range []*chat{c, openChat(t, core.Config{AppMode: true}, true)} {
+	for _, c := range []*chat{c, openChat(t, engine.Config{AppMode: true}, true)} {
 		if r, err := get(t.Context(), c.post(s.url+"/title"), feature.None{}); err != nil || !r.Off {
 			t.Errorf("%+v, %v", r, err)
 		}
@@ -327,9 +327,9 @@ func TestLimits(t *testing.T) {
 		authors, hosts, want int
 		finish               bool
 	}{{1, 200, maxShare, false}, {200, 1, maxShare, false}, {200, 200, maxJobs, false}, {1, 1, authorRate.Burst, true}} {
-		f, admitted := &fetcher{authors: ratelimit.NewLimiter[core.ID](authorRate, time.Now), jobs: map[job]*core.Event{}}, 0
+		f, admitted := &fetcher{authors: ratelimit.NewLimiter[engine.ID](authorRate, time.Now), jobs: map[job]*engine.Event{}}, 0
 		for i := range 200 {
-			if f.admit(job{link: fmt.Sprint(i), host: fmt.Sprint(i % c.hosts)}, &core.Event{User: core.ID{byte(i % c.authors)}}) {
+			if f.admit(job{link: fmt.Sprint(i), host: fmt.Sprint(i % c.hosts)}, &engine.Event{User: engine.ID{byte(i % c.authors)}}) {
 				admitted++
 			}
 			if c.finish {
@@ -344,10 +344,10 @@ func TestLimits(t *testing.T) {
 
 // BenchmarkOrdinaryPost measures the consumer's work for a post without a link, from a backlog.
 func BenchmarkOrdinaryPost(b *testing.B) {
-	c := openChat(b, core.Config{}, true)
+	c := openChat(b, engine.Config{}, true)
 	must(b, c.stop())
 	for i := range b.N {
-		_, _, err := c.Post(b.Context(), c.ann, core.NewMessage{Room: c.room, Body: "a message of about the usual length", Nonce: fmt.Sprint(i)})
+		_, _, err := c.Post(b.Context(), c.ann, engine.NewMessage{Room: c.room, Body: "a message of about the usual length", Nonce: fmt.Sprint(i)})
 		must(b, err)
 	}
 	b.ResetTimer()

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/text/markup"
 )
@@ -19,7 +19,7 @@ var (
 )
 
 // mayHaveLink is all the work for most messages.
-func mayHaveLink(body string) bool { return core.MayHaveLink(body) }
+func mayHaveLink(body string) bool { return engine.MayHaveLink(body) }
 
 // firstLink returns the link of a body that gets a preview, or "".
 func firstLink(body string) string {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -32,7 +32,7 @@ var Feature = feature.Feature{
 		Example: `{"enabled":false}`, Handler: feature.Handle(set),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(core.Folded, noticeType, "A message has gained or lost its link preview: request it again", previews, func(r core.Record[stored], _ bool) *LinkPreviewChanged {
+		feature.Notify(engine.Folded, noticeType, "A message has gained or lost its link preview: request it again", previews, func(r engine.Record[stored], _ bool) *LinkPreviewChanged {
 			return &LinkPreviewChanged{noticeType, r.Owner.Room, r.Owner.Message}
 		}).WithState(state).As(stateType, "A message's link preview, without its image. In rooms of more than 250 members, watching sessions receive it in place of link_preview_changed", LinkPreviewState{}),
 	},
@@ -62,21 +62,21 @@ const (
 
 // LinkPreviewChanged names a message whose preview has changed.
 type LinkPreviewChanged struct {
-	Type string  `json:"type"` // link_preview_changed
-	Room core.ID `json:"room"`
-	ID   core.ID `json:"id"`
+	Type string    `json:"type"` // link_preview_changed
+	Room engine.ID `json:"room"`
+	ID   engine.ID `json:"id"`
 }
 
 // LinkPreviewState has the text of a message's preview.
 type LinkPreviewState struct {
 	Type    string       `json:"type"` // link_preview
-	Room    core.ID      `json:"room"`
-	ID      core.ID      `json:"id"`
+	Room    engine.ID    `json:"room"`
+	ID      engine.ID    `json:"id"`
 	Preview *LinkPreview `json:"preview,omitempty"`                      // absent: it has none
 	NoImage bool         `json:"no_image,omitempty" schema:"const=true"` // the preview is complete, so it needs no request
 }
 
-func state(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, error) {
+func state(e *engine.Engine, of engine.RecordOwner, _ string) (engine.SubjectState, error) {
 	n := &LinkPreviewState{Type: stateType, Room: of.Room, ID: of.Message}
 	s, err := settingsOf(e)
 	if err == nil && s.active() {
@@ -84,7 +84,7 @@ func state(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, er
 			n.NoImage, n.Preview.Image = n.Preview.Image == "", ""
 		}
 	}
-	return core.Shared(n), err
+	return engine.Shared(n), err
 }
 
 // LinkPreviewSettings says whether links get previews. They do if both fields are true.
@@ -105,10 +105,10 @@ func (s *LinkPreviewSettings) Fields(string) []string {
 	return []string{"enabled", strconv.FormatBool(s.Enabled), "available", strconv.FormatBool(s.Available)}
 }
 
-func settingsOf(e *core.Engine) (s LinkPreviewSettings, err error) {
-	f := core.Slot[fetcher](e).Load()
+func settingsOf(e *engine.Engine) (s LinkPreviewSettings, err error) {
+	f := engine.Slot[fetcher](e).Load()
 	s.Available = f != nil && !f.config.Off && !e.AppMode()
-	s.Enabled, _, err = enabled.Get(e.Store(), core.OfServer, "")
+	s.Enabled, _, err = enabled.Get(e.Store(), engine.OfServer, "")
 	return s, err
 }
 
@@ -116,15 +116,15 @@ func set(ctx context.Context, c *feature.Call, in LinkPreviewSwitch) (LinkPrevie
 	if in.Enabled == nil {
 		return LinkPreviewSettings{}, feature.Invalid("enabled", "required", "enabled is missing: true or false")
 	}
-	err := c.Update(ctx, func(u *core.Update) error {
-		was, found, err := enabled.Get(u, core.OfServer, "")
+	err := c.Update(ctx, func(u *engine.Update) error {
+		was, found, err := enabled.Get(u, engine.OfServer, "")
 		if err != nil || was == *in.Enabled {
 			return err
 		}
 		if !found {
 			err = u.AddConsumer(consumerName)
 		}
-		return errors.Join(err, enabled.Set(u, core.OfServer, "", *in.Enabled))
+		return errors.Join(err, enabled.Set(u, engine.OfServer, "", *in.Enabled))
 	})
 	if err != nil {
 		return LinkPreviewSettings{}, err
@@ -152,7 +152,7 @@ func remove(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 	if err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		if _, removed, err := removals.Get(u, c.OfMessage(), ""); err != nil || removed {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 	"hash/crc32"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -16,11 +16,11 @@ const (
 )
 
 var (
-	enabled  = core.RecordType[bool]{Name: "link.enabled", Owner: lifecycle.Server}
-	previews = core.RecordType[stored]{Name: "link.preview", Owner: lifecycle.Message}
-	chunks   = core.RecordType[[]byte]{Name: "link.image", Owner: lifecycle.Message} // by number
+	enabled  = engine.RecordType[bool]{Name: "link.enabled", Owner: lifecycle.Server}
+	previews = engine.RecordType[stored]{Name: "link.preview", Owner: lifecycle.Message}
+	chunks   = engine.RecordType[[]byte]{Name: "link.image", Owner: lifecycle.Message} // by number
 	// removals is a type of its own, so that a preview which another node stores later does not undo one.
-	removals = core.RecordType[bool]{Name: "link.removed", Owner: lifecycle.Message}
+	removals = engine.RecordType[bool]{Name: "link.removed", Owner: lifecycle.Message}
 )
 
 type stored struct {
@@ -32,10 +32,10 @@ type stored struct {
 }
 
 // wantedLink returns the link that a message should have a preview of now, or "".
-func wantedLink(from core.Reader, of core.RecordOwner) (string, error) {
-	m, err := from.Message(of.Room, of.Message, core.ID{})
-	if err != nil || m.Stream == core.StreamOpen || !mayHaveLink(m.Body) {
-		return "", core.IgnoreNotFound(err)
+func wantedLink(from engine.Reader, of engine.RecordOwner) (string, error) {
+	m, err := from.Message(of.Room, of.Message, engine.ID{})
+	if err != nil || m.Stream == engine.StreamOpen || !mayHaveLink(m.Body) {
+		return "", engine.IgnoreNotFound(err)
 	}
 	if _, removed, err := removals.Get(from, of, ""); err != nil || removed {
 		return "", err
@@ -44,7 +44,7 @@ func wantedLink(from core.Reader, of core.RecordOwner) (string, error) {
 }
 
 // current returns the record of a message's present link.
-func current(from core.Reader, of core.RecordOwner) (s stored, found bool, err error) {
+func current(from engine.Reader, of engine.RecordOwner) (s stored, found bool, err error) {
 	if s, found, err = previews.Get(from, of, ""); err != nil || !found {
 		return s, false, err
 	}
@@ -53,7 +53,7 @@ func current(from core.Reader, of core.RecordOwner) (s stored, found bool, err e
 }
 
 // load returns nil if a message has no preview of its present link.
-func load(from core.Reader, of core.RecordOwner) (*LinkPreview, error) {
+func load(from engine.Reader, of engine.RecordOwner) (*LinkPreview, error) {
 	s, found, err := current(from, of)
 	if err != nil || !found {
 		return nil, err
@@ -73,7 +73,7 @@ func load(from core.Reader, of core.RecordOwner) (*LinkPreview, error) {
 }
 
 // save stores a preview, unless the message has lost its link meanwhile.
-func save(u *core.Update, of core.RecordOwner, s stored, thumbnail []byte) error {
+func save(u *engine.Update, of engine.RecordOwner, s stored, thumbnail []byte) error {
 	if link, err := wantedLink(u, of); err != nil || link != s.URL {
 		return err
 	}
@@ -81,11 +81,11 @@ func save(u *core.Update, of core.RecordOwner, s stored, thumbnail []byte) error
 	return errors.Join(setThumbnail(u, of, thumbnail), previews.Set(u, of, "", s)) // the notice follows the chunks
 }
 
-func discard(u *core.Update, of core.RecordOwner) error {
+func discard(u *engine.Update, of engine.RecordOwner) error {
 	return errors.Join(setThumbnail(u, of, nil), previews.Remove(u, of, ""))
 }
 
-func setThumbnail(u *core.Update, of core.RecordOwner, rest []byte) (err error) {
+func setThumbnail(u *engine.Update, of engine.RecordOwner, rest []byte) (err error) {
 	for i := 0; i < maxChunks && err == nil; i++ {
 		if n := min(len(rest), chunkSize); n > 0 {
 			err, rest = chunks.Set(u, of, strconv.Itoa(i), rest[:n]), rest[n:]

@@ -3,26 +3,26 @@ package messageadmin
 import (
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // MessageList is a page of messages, room by room, and oldest first in each. It may be short or empty
 // although there are more: a page reads a limited number of messages.
 type MessageList struct {
-	Items []core.Message `json:"items"`
-	Next  *string        `json:"next"` // the cursor of the next page, to pass as after; nil at the end
+	Items []engine.Message `json:"items"`
+	Next  *string          `json:"next"` // the cursor of the next page, to pass as after; nil at the end
 }
 
 // AdminMessages lists the messages that a filter selects: all to the operator, and to
 // administrators those of rooms that they may read. cursor is that of the page before, or "".
-func AdminMessages(e *core.Engine, who *core.Identity, f PurgeFilter, cursor string, limit int) (MessageList, error) {
-	list := MessageList{Items: []core.Message{}}
+func AdminMessages(e *engine.Engine, who *engine.Identity, f PurgeFilter, cursor string, limit int) (MessageList, error) {
+	list := MessageList{Items: []engine.Message{}}
 	if err := e.Administers(who); err != nil {
 		return list, err
 	}
-	readable := map[core.ID]error{}
-	mayRead := func(room core.ID) error {
+	readable := map[engine.ID]error{}
+	mayRead := func(room engine.ID) error {
 		err, known := readable[room]
 		if !known && !who.Operator {
 			_, err = e.Readable(who, room)
@@ -44,7 +44,7 @@ func AdminMessages(e *core.Engine, who *core.Identity, f PurgeFilter, cursor str
 	}
 	size := 0
 	for i, found := range p.found {
-		if err := mayRead(found.Room); errors.Is(err, core.ErrNotFound) || errors.Is(err, core.ErrForbidden) {
+		if err := mayRead(found.Room); errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrForbidden) {
 			continue
 		} else if err != nil {
 			return list, err
@@ -53,8 +53,8 @@ func AdminMessages(e *core.Engine, who *core.Identity, f PurgeFilter, cursor str
 			p.endAfter(i)
 			break
 		}
-		m, err := e.Store().Message(found.Room, found.Message, core.ID{})
-		if errors.Is(err, core.ErrNotFound) {
+		m, err := e.Store().Message(found.Room, found.Message, engine.ID{})
+		if errors.Is(err, engine.ErrNotFound) {
 			continue // the room was deleted in the meantime
 		}
 		if err != nil {

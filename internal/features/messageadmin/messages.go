@@ -4,14 +4,14 @@ package messageadmin
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // AdminMessage returns a message: any one to the operator, and to administrators those of
 // rooms that they may read.
-func AdminMessage(e *core.Engine, who *core.Identity, id core.ID) (core.Message, error) {
+func AdminMessage(e *engine.Engine, who *engine.Identity, id engine.ID) (engine.Message, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Message{}, err
+		return engine.Message{}, err
 	}
 	if !who.Operator {
 		return FindMessage(e, who, id)
@@ -22,40 +22,40 @@ func AdminMessage(e *core.Engine, who *core.Identity, id core.ID) (core.Message,
 }
 
 // AdminDeleteMessage permanently hides the content of any message.
-func AdminDeleteMessage(ctx context.Context, e *core.Engine, who *core.Identity, id core.ID) (core.Receipt, error) {
+func AdminDeleteMessage(ctx context.Context, e *engine.Engine, who *engine.Identity, id engine.ID) (engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
 	m, err := e.AnyMessage(id)
 	if err == nil && m.Deleted {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-		return b.AppendEnd(m, &core.Event{Kind: core.KindDeleted, Room: m.Room, User: who.User, Payload: &core.Deleted{Message: id}})
+	ctx = engine.Auditing(ctx, who, engine.AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		return b.AppendEnd(m, &engine.Event{Kind: engine.KindDeleted, Room: m.Room, User: who.User, Payload: &engine.Deleted{Message: id}})
 	})
 }
 
 // FindMessage finds a message by its ID alone, if the caller may read its room.
-func FindMessage(e *core.Engine, who *core.Identity, id core.ID) (core.Message, error) {
+func FindMessage(e *engine.Engine, who *engine.Identity, id engine.ID) (engine.Message, error) {
 	room, err := e.Store().RoomOf(id)
 	if err != nil {
-		return core.Message{}, err
+		return engine.Message{}, err
 	}
 	return e.Message(who, room, id)
 }
 
 // FileOf returns a file of a message that the caller may read, by its place.
-func FileOf(e *core.Engine, who *core.Identity, message core.ID, place int) (core.Attachment, error) {
+func FileOf(e *engine.Engine, who *engine.Identity, message engine.ID, place int) (engine.Attachment, error) {
 	m, err := FindMessage(e, who, message)
 	if err == nil && (place < 0 || place >= len(m.Files)) {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
-		return core.Attachment{}, err
+		return engine.Attachment{}, err
 	}
 	return m.Files[place], nil
 }

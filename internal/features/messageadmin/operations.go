@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -61,7 +61,7 @@ func listMessages(_ context.Context, c *feature.Call, _ feature.None) (out Messa
 }
 
 // timeParameter returns a time in a query, or nil.
-func timeParameter(q url.Values, name string) (*core.Time, error) {
+func timeParameter(q url.Values, name string) (*engine.Time, error) {
 	if !q.Has(name) {
 		return nil, nil
 	}
@@ -69,25 +69,25 @@ func timeParameter(q url.Values, name string) (*core.Time, error) {
 	if err != nil {
 		return nil, feature.Invalid(name, "malformed", name+" must be a time such as 2026-01-31T12:00:00Z")
 	}
-	return new(core.Time(t.UnixMilli())), nil
+	return new(engine.Time(t.UnixMilli())), nil
 }
 
-func showMessage(_ context.Context, c *feature.Call, _ feature.None) (core.Message, error) {
+func showMessage(_ context.Context, c *feature.Call, _ feature.None) (engine.Message, error) {
 	return AdminMessage(c.Engine, c.Who, c.Message)
 }
 
 // systemMessage is a message from the server or an app's backend.
 type systemMessage struct {
-	Body    string       `json:"body"`                                  // may be empty with stream
-	Nonce   string       `json:"nonce,omitempty" schema:"maxLength=64"` // makes a repeat harmless: unique in the room within a day
-	ReplyTo string       `json:"reply_to,omitempty" schema:"Id"`
-	Data    core.AppData `json:"data,omitempty"`                         // an app's own: any JSON value of at most 4 KiB
-	Stream  bool         `json:"stream,omitempty"`                       // any administrator may append to it, and finish it
-	Writer  string       `json:"writer,omitempty" schema:"maxLength=64"` // with stream: a random name for this process. A start with the nonce of another writer is a conflict, unless that writer is gone
+	Body    string         `json:"body"`                                  // may be empty with stream
+	Nonce   string         `json:"nonce,omitempty" schema:"maxLength=64"` // makes a repeat harmless: unique in the room within a day
+	ReplyTo string         `json:"reply_to,omitempty" schema:"Id"`
+	Data    engine.AppData `json:"data,omitempty"`                         // an app's own: any JSON value of at most 4 KiB
+	Stream  bool           `json:"stream,omitempty"`                       // any administrator may append to it, and finish it
+	Writer  string         `json:"writer,omitempty" schema:"maxLength=64"` // with stream: a random name for this process. A start with the nonce of another writer is a conflict, unless that writer is gone
 }
 
-func postMessage(ctx context.Context, c *feature.Call, in systemMessage) (out core.Message, err error) {
-	n := core.NewMessage{Room: c.Room, Body: in.Body, Nonce: in.Nonce, Data: string(in.Data), Stream: in.Stream, Writer: in.Writer}
+func postMessage(ctx context.Context, c *feature.Call, in systemMessage) (out engine.Message, err error) {
+	n := engine.NewMessage{Room: c.Room, Body: in.Body, Nonce: in.Nonce, Data: string(in.Data), Stream: in.Stream, Writer: in.Writer}
 	if n.ReplyTo, err = feature.IDField("reply_to", in.ReplyTo); err == nil {
 		out, c.Receipt, err = c.Engine.PostSystem(ctx, c.Who, n)
 	}
@@ -98,12 +98,12 @@ func postMessage(ctx context.Context, c *feature.Call, in systemMessage) (out co
 //
 //schema:minProperties=1
 type MessageChange struct {
-	Body *string      `json:"body,omitempty"` // may be empty if the message has attachments
-	Data core.AppData `json:"data,omitempty"` // any JSON value of at most 4 KiB; null removes it
+	Body *string        `json:"body,omitempty"` // may be empty if the message has attachments
+	Data engine.AppData `json:"data,omitempty"` // any JSON value of at most 4 KiB; null removes it
 }
 
 func changeMessage(ctx context.Context, c *feature.Call, in MessageChange) (feature.None, error) {
-	return c.Done(c.Engine.AdminChangeMessage(ctx, c.Who, c.Message, core.MessageChange(in)))
+	return c.Done(c.Engine.AdminChangeMessage(ctx, c.Who, c.Message, engine.MessageChange(in)))
 }
 
 func deleteMessage(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
@@ -113,12 +113,12 @@ func deleteMessage(ctx context.Context, c *feature.Call, _ feature.None) (featur
 // PurgeRequest is a selection of messages to delete, which must match every given field. At least
 // one of user, room, after and before is required.
 type PurgeRequest struct {
-	User   *string    `json:"user,omitempty" schema:"Ref"`
-	Room   *string    `json:"room,omitempty" schema:"Ref"`
-	After  *core.Time `json:"after,omitempty" schema:"type=string,format=date-time"`  // posted at or after this
-	Before *core.Time `json:"before,omitempty" schema:"type=string,format=date-time"` // posted before this
-	DryRun bool       `json:"dry_run,omitempty"`                                      // only count the messages
-	Cursor string     `json:"cursor,omitempty"`                                       // next of the previous response
+	User   *string      `json:"user,omitempty" schema:"Ref"`
+	Room   *string      `json:"room,omitempty" schema:"Ref"`
+	After  *engine.Time `json:"after,omitempty" schema:"type=string,format=date-time"`  // posted at or after this
+	Before *engine.Time `json:"before,omitempty" schema:"type=string,format=date-time"` // posted before this
+	DryRun bool         `json:"dry_run,omitempty"`                                      // only count the messages
+	Cursor string       `json:"cursor,omitempty"`                                       // next of the previous response
 }
 
 func purgeMessages(ctx context.Context, c *feature.Call, in PurgeRequest) (out PurgeStep, err error) {
@@ -132,7 +132,7 @@ func purgeMessages(ctx context.Context, c *feature.Call, in PurgeRequest) (out P
 // filter converts the request to a filter. A name that does not exist must not mean
 // "any". Neither must an empty name, which a script sends for an unset variable, or a time
 // of zero.
-func (b PurgeRequest) filter(e *core.Engine) (f PurgeFilter, err error) {
+func (b PurgeRequest) filter(e *engine.Engine) (f PurgeFilter, err error) {
 	if b.User != nil {
 		u, err := e.FindUser(*b.User)
 		if err != nil {

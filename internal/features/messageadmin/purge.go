@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // purgeStep is how many messages, and rooms without any, one step of a purge scans.
@@ -24,8 +24,8 @@ const (
 
 // PurgeFilter selects the messages to delete: those that match every field that is set.
 type PurgeFilter struct {
-	User, Room    core.ID
-	After, Before core.Time // from After, inclusive, to Before, exclusive
+	User, Room    engine.ID
+	After, Before engine.Time // from After, inclusive, to Before, exclusive
 }
 
 // PurgeStep is the result of one step of a purge.
@@ -38,16 +38,16 @@ type PurgeStep struct {
 // Purge deletes the messages that a filter selects, in bounded steps. cursor is that of the
 // step before, or "" to begin. It scans by room and time, because there is no index of
 // messages by user.
-func Purge(ctx context.Context, e *core.Engine, who *core.Identity, f PurgeFilter, cursor string, dry bool) (PurgeStep, core.Receipt, error) {
+func Purge(ctx context.Context, e *engine.Engine, who *engine.Identity, f PurgeFilter, cursor string, dry bool) (PurgeStep, engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return PurgeStep{}, core.Receipt{}, err
+		return PurgeStep{}, engine.Receipt{}, err
 	}
 	p, err := newPurge(e, f, cursor)
 	if err != nil {
-		return PurgeStep{}, core.Receipt{}, err
+		return PurgeStep{}, engine.Receipt{}, err
 	}
 	if err := p.scan(); err != nil {
-		return PurgeStep{}, core.Receipt{}, err
+		return PurgeStep{}, engine.Receipt{}, err
 	}
 	if dry || len(p.found) == 0 {
 		receipt, err := e.Settled(ctx)
@@ -55,14 +55,14 @@ func Purge(ctx context.Context, e *core.Engine, who *core.Identity, f PurgeFilte
 	}
 	receipt, err := deleteFound(ctx, e, who, p)
 	if err != nil {
-		return PurgeStep{}, core.Receipt{}, err
+		return PurgeStep{}, engine.Receipt{}, err
 	}
 	return p.step(), receipt, nil
 }
 
 // deleteFound deletes the messages found. If it runs out of time, the step ends at the last
 // deleted one.
-func deleteFound(ctx context.Context, e *core.Engine, who *core.Identity, p *purge) (receipt core.Receipt, err error) {
+func deleteFound(ctx context.Context, e *engine.Engine, who *engine.Identity, p *purge) (receipt engine.Receipt, err error) {
 	begun := e.Now()
 	for done := 0; done < len(p.found); {
 		if done > 0 && e.Now().Sub(begun) >= purgeTime {
@@ -71,9 +71,9 @@ func deleteFound(ctx context.Context, e *core.Engine, who *core.Identity, p *pur
 		}
 		n, frames := purgeable(e, p.found[done:])
 		some := p.found[done : done+n]
-		receipt, err = e.Manage(ctx, who, n*core.WriteOverhead, func(b *core.Batch) error {
+		receipt, err = e.Manage(ctx, who, n*engine.WriteOverhead, func(b *engine.Batch) error {
 			for _, m := range some {
-				if err := b.Append(&core.Event{Kind: core.KindDeleted, Room: m.Room, User: who.User, Payload: &core.Deleted{Message: m.Message}}); err != nil {
+				if err := b.Append(&engine.Event{Kind: engine.KindDeleted, Room: m.Room, User: who.User, Payload: &engine.Deleted{Message: m.Message}}); err != nil {
 					return err
 				}
 			}
@@ -94,7 +94,7 @@ func deleteFound(ctx context.Context, e *core.Engine, who *core.Identity, p *pur
 
 // purgeable returns how many of some messages one commit may delete, at least one, and how
 // many frames that takes on this node. Other nodes have about as many sessions.
-func purgeable(e *core.Engine, found []foundMessage) (n, frames int) {
+func purgeable(e *engine.Engine, found []foundMessage) (n, frames int) {
 	for _, m := range found {
 		sessions := e.SessionsIn(m.Room)
 		if n > 0 && frames+sessions > purgeFrames {
@@ -108,10 +108,10 @@ func purgeable(e *core.Engine, found []foundMessage) (n, frames int) {
 
 // purge is the state of one step.
 type purge struct {
-	store   core.Store
+	store   engine.Store
 	filter  PurgeFilter
-	room    core.ID // the room that is being scanned; zero at the end
-	after   core.ID // the last scanned message of that room
+	room    engine.ID // the room that is being scanned; zero at the end
+	after   engine.ID // the last scanned message of that room
 	looked  int
 	scanned int
 	found   []foundMessage
@@ -119,7 +119,7 @@ type purge struct {
 
 // foundMessage is a message to delete, and how many had been scanned up to it.
 type foundMessage struct {
-	core.MessageRef
+	engine.MessageRef
 	scanned int
 }
 
@@ -130,12 +130,12 @@ func (p *purge) endAfter(found int) {
 	p.room, p.after, p.scanned = last.Room, last.Message, last.scanned
 }
 
-func newPurge(e *core.Engine, f PurgeFilter, cursor string) (*purge, error) {
+func newPurge(e *engine.Engine, f PurgeFilter, cursor string) (*purge, error) {
 	if f == (PurgeFilter{}) {
-		return nil, core.InvalidField("user", "required", "specify a user, a room or a time")
+		return nil, engine.InvalidField("user", "required", "specify a user, a room or a time")
 	}
 	if f.After < 0 || f.Before < 0 { // would act as no bound
-		return nil, core.InvalidField("before", "malformed", "no message can be that old")
+		return nil, engine.InvalidField("before", "malformed", "no message can be that old")
 	}
 	if !f.Room.IsZero() {
 		if _, err := e.Store().Room(f.Room); err != nil {
@@ -148,10 +148,10 @@ func newPurge(e *core.Engine, f PurgeFilter, cursor string) (*purge, error) {
 	}
 	room, message, _ := strings.Cut(cursor, ".")
 	var err1, err2 error
-	p.room, err1 = core.ParseID(room)
-	p.after, err2 = core.ParseID(message)
+	p.room, err1 = engine.ParseID(room)
+	p.after, err2 = engine.ParseID(message)
 	if err1 != nil || err2 != nil || (!f.Room.IsZero() && f.Room != p.room) {
-		return nil, core.InvalidField("cursor", "malformed", "the cursor is not valid for this purge")
+		return nil, engine.InvalidField("cursor", "malformed", "the cursor is not valid for this purge")
 	}
 	return p, nil
 }
@@ -159,10 +159,10 @@ func newPurge(e *core.Engine, f PurgeFilter, cursor string) (*purge, error) {
 // next moves to the first message of the next room.
 func (p *purge) next() error {
 	before := p.room
-	p.room = core.ID{}
-	p.after = core.ID{len(core.ID{}) - 1: 1} // before every message; zero would mean the newest
+	p.room = engine.ID{}
+	p.after = engine.ID{len(engine.ID{}) - 1: 1} // before every message; zero would mean the newest
 	if p.filter.After > 0 {
-		p.after = core.MakeID(core.StampAt(p.filter.After.Std()), 0)
+		p.after = engine.MakeID(engine.StampAt(p.filter.After.Std()), 0)
 	}
 	if !p.filter.Room.IsZero() {
 		if before.IsZero() {
@@ -193,8 +193,8 @@ func (p *purge) scan() error {
 
 // page scans a page of the room. done means that the room has no more messages.
 func (p *purge) page() (done bool, err error) {
-	page, err := p.store.History(p.room, core.Range{After: p.after, Limit: min(core.MaxPage, purgeStep-p.looked)}, core.ID{})
-	if errors.Is(err, core.ErrNotFound) {
+	page, err := p.store.History(p.room, engine.Range{After: p.after, Limit: min(engine.MaxPage, purgeStep-p.looked)}, engine.ID{})
+	if errors.Is(err, engine.ErrNotFound) {
 		return true, nil // deleted in the meantime
 	}
 	if err != nil {
@@ -209,7 +209,7 @@ func (p *purge) page() (done bool, err error) {
 		p.looked++
 		p.scanned++
 		if !m.Deleted && (p.filter.User.IsZero() || p.filter.User == m.User) {
-			p.found = append(p.found, foundMessage{core.MessageRef{Room: p.room, Message: m.ID}, p.scanned})
+			p.found = append(p.found, foundMessage{engine.MessageRef{Room: p.room, Message: m.ID}, p.scanned})
 		}
 	}
 	return page.Next == nil, nil

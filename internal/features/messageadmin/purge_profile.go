@@ -3,28 +3,28 @@ package messageadmin
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // roomTexts says which present values of a room a user has set.
 type roomTexts struct {
-	room                       core.ID
+	room                       engine.ID
 	name, title, topic, avatar bool
 }
 
 // PurgeProfile removes what a spammer shows to others besides messages and reactions: their display name
 // and avatar, their memberships, and the titles, topics and avatars of rooms that they were the last to
 // set. Their username stays. If a call is interrupted, repeat it.
-func PurgeProfile(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
-	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+func PurgeProfile(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID) (engine.Receipt, error) {
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		u, err := b.Tx.User(user)
 		if err == nil && u.DisplayName != "" {
-			err = b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{DisplayName: new("")}})
+			err = b.Append(&engine.Event{Kind: engine.KindUserUpdated, User: user, Payload: &engine.UserUpdated{DisplayName: new("")}})
 		}
 		if err == nil && u.Avatar != "" {
-			err = b.Append(&core.Event{Kind: core.KindAvatarSet, User: user, Payload: &core.AvatarSet{By: who.User}})
+			err = b.Append(&engine.Event{Kind: engine.KindAvatarSet, User: user, Payload: &engine.AvatarSet{By: who.User}})
 		}
 		return err
 	})
@@ -33,7 +33,7 @@ func PurgeProfile(ctx context.Context, e *core.Engine, who *core.Identity, user 
 	}
 	var rooms []roomTexts
 	if err == nil {
-		err = e.Store().RoomsSetBy(ctx, user, func(room core.ID, name, title, topic, avatar bool) {
+		err = e.Store().RoomsSetBy(ctx, user, func(room engine.ID, name, title, topic, avatar bool) {
 			rooms = append(rooms, roomTexts{room, name, title, topic, avatar})
 		})
 	}
@@ -46,21 +46,21 @@ func PurgeProfile(ctx context.Context, e *core.Engine, who *core.Identity, user 
 // clearRoom removes a user's texts from a room. Clients show the name of a room without a title, so their
 // name is replaced too. But links and programs may rely on a name that was not derived from the title:
 // it stays while the room has a moderator to decide that, or is a default room.
-func clearRoom(ctx context.Context, e *core.Engine, who *core.Identity, set roomTexts) (core.Receipt, error) {
+func clearRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, set roomTexts) (engine.Receipt, error) {
 	moderated, err := hasModerator(e, set.room)
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		r, err1 := b.Tx.Room(set.room)
-		derived, _, err2 := core.DerivedNames.GetOf(b.Tx, set.room, "")
-		if err := core.FirstError(err1, err2); err != nil {
-			return core.IgnoreNotFound(err)
+		derived, _, err2 := engine.DerivedNames.GetOf(b.Tx, set.room, "")
+		if err := engine.FirstError(err1, err2); err != nil {
+			return engine.IgnoreNotFound(err)
 		}
-		var c core.RoomChange
+		var c engine.RoomChange
 		name := accounts.WithoutSuffix(r.Name)
-		if set.name && (set.title || r.Title == "") && name != core.AnonymousName(r.ID) && (name == derived || !moderated && !r.Default) {
-			c.Name = new(core.AnonymousName(b.Id(b.Stamp()))) // the user could have taken one that they can predict
+		if set.name && (set.title || r.Title == "") && name != engine.AnonymousName(r.ID) && (name == derived || !moderated && !r.Default) {
+			c.Name = new(engine.AnonymousName(b.Id(b.Stamp()))) // the user could have taken one that they can predict
 		}
 		if set.title {
 			c.Title = new("")
@@ -74,19 +74,19 @@ func clearRoom(ctx context.Context, e *core.Engine, who *core.Identity, set room
 		if err := rooms.ChangeRoom(e, b, who.User, r, c); err != nil || !set.avatar {
 			return err
 		}
-		return b.Append(&core.Event{Kind: core.KindAvatarSet, Room: r.ID, User: who.User, Payload: &core.AvatarSet{By: who.User}})
+		return b.Append(&engine.Event{Kind: engine.KindAvatarSet, Room: r.ID, User: who.User, Payload: &engine.AvatarSet{By: who.User}})
 	})
 }
 
-func hasModerator(e *core.Engine, room core.ID) (bool, error) {
-	for after := (core.ID{}); ; {
-		members, err := e.Store().Members(room, after, core.RoomsPage)
+func hasModerator(e *engine.Engine, room engine.ID) (bool, error) {
+	for after := (engine.ID{}); ; {
+		members, err := e.Store().Members(room, after, engine.RoomsPage)
 		for _, m := range members {
-			if after = m.ID; m.RoomRole >= core.RoleModerator {
+			if after = m.ID; m.RoomRole >= engine.RoleModerator {
 				return true, nil
 			}
 		}
-		if err != nil || len(members) < core.RoomsPage {
+		if err != nil || len(members) < engine.RoomsPage {
 			return false, err
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // reactionsAtOnce is the most reactions that one commit removes.
@@ -14,29 +14,29 @@ const reactionsAtOnce = 100
 
 // ReactionFilter selects the reactions that match every field that is set. Message needs Room.
 type ReactionFilter struct {
-	Room, Message, User core.ID
+	Room, Message, User engine.ID
 	Emoji               string
 }
 
 // PurgeReactions removes reactions of other users, at the pace of Purge. The caller needs RightDelete in the
 // room; only the operator may name none.
-func PurgeReactions(ctx context.Context, e *core.Engine, who *core.Identity, f ReactionFilter) (receipt core.Receipt, err error) {
+func PurgeReactions(ctx context.Context, e *engine.Engine, who *engine.Identity, f ReactionFilter) (receipt engine.Receipt, err error) {
 	if !who.Operator || !f.Room.IsZero() || !f.Message.IsZero() {
-		_, err = e.Authorize(who, f.Room, core.RightDelete)
+		_, err = e.Authorize(who, f.Room, engine.RightDelete)
 	}
 	if err == nil && f.User.IsZero() && (f.Emoji == "" || f.Message.IsZero()) {
-		err = core.InvalidField("user", "required", "specify a user, or a message and an emoji")
+		err = engine.InvalidField("user", "required", "specify a user, or a message and an emoji")
 	}
 	if err != nil {
 		return receipt, err
 	}
 	var found []foundMessage
-	var removals []*core.Event
+	var removals []*engine.Event
 	plain := strings.ReplaceAll(f.Emoji, "\ufe0f", "") // as in reactionIndex
-	err = e.Store().EachReaction(ctx, f.Room, f.Message, func(of core.MessageRef, user core.ID, emoji string) {
+	err = e.Store().EachReaction(ctx, f.Room, f.Message, func(of engine.MessageRef, user engine.ID, emoji string) {
 		if (f.User.IsZero() || f.User == user) && (f.Emoji == "" || plain == strings.ReplaceAll(emoji, "\ufe0f", "")) {
 			found = append(found, foundMessage{MessageRef: of})
-			removals = append(removals, &core.Event{Kind: core.KindReacted, Room: of.Room, User: user, Payload: &core.Reacted{Message: of.Message, Emoji: emoji, Remove: true}})
+			removals = append(removals, &engine.Event{Kind: engine.KindReacted, Room: of.Room, User: user, Payload: &engine.Reacted{Message: of.Message, Emoji: emoji, Remove: true}})
 		}
 	})
 	if err == nil && len(found) == 0 {
@@ -45,7 +45,7 @@ func PurgeReactions(ctx context.Context, e *core.Engine, who *core.Identity, f R
 	for err == nil && len(found) > 0 {
 		n, frames := purgeable(e, found[:min(len(found), reactionsAtOnce)])
 		some := removals[:n]
-		receipt, err = e.WriteSized(ctx, n*core.WriteOverhead, func(b *core.Batch) error { return removeReactions(b, some) })
+		receipt, err = e.WriteSized(ctx, n*engine.WriteOverhead, func(b *engine.Batch) error { return removeReactions(b, some) })
 		if found, removals = found[n:], removals[n:]; len(found) > 0 {
 			select {
 			case <-time.After(time.Duration(frames) * time.Second / purgeRate):
@@ -58,16 +58,16 @@ func PurgeReactions(ctx context.Context, e *core.Engine, who *core.Identity, f R
 }
 
 // removeReactions appends the removals of those reactions that anybody can still see.
-func removeReactions(b *core.Batch, removals []*core.Event) error {
-	var due []*core.Event
+func removeReactions(b *engine.Batch, removals []*engine.Event) error {
+	var due []*engine.Event
 	for _, ev := range removals {
-		p := ev.Payload.(*core.Reacted)
+		p := ev.Payload.(*engine.Reacted)
 		_, err1 := b.Tx.Room(ev.Room)
 		m, err2 := b.Tx.Message(ev.Room, p.Message, ev.User)
-		if err := core.FirstError(core.IgnoreNotFound(err1), core.IgnoreNotFound(err2)); err != nil {
+		if err := engine.FirstError(engine.IgnoreNotFound(err1), engine.IgnoreNotFound(err2)); err != nil {
 			return err
 		}
-		if err1 == nil && slices.ContainsFunc(m.Reactions, func(r core.ReactionCount) bool { return r.Me && r.Emoji == p.Emoji }) {
+		if err1 == nil && slices.ContainsFunc(m.Reactions, func(r engine.ReactionCount) bool { return r.Me && r.Emoji == p.Emoji }) {
 			due = append(due, ev)
 		}
 	}

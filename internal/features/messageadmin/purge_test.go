@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -19,7 +22,7 @@ func TestPurgeBeforeManySessions(t *testing.T) {
 	n := enginetest.OpenAPI(t, enginetest.PlainTokens, func(c *engine.Config) {
 		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Add(pace.Load()))) }
 	})
-	_, token, _, err := n.Register(t.Context(), engine.Registering{Username: "root", Password: "password-root", Invite: setupInvite(t, n)})
+	_, token, _, err := accounts.Register(t.Context(), n.Engine, accounts.Registering{Username: "root", Password: "password-root", Invite: setupInvite(t, n)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +47,7 @@ func TestPurgeBeforeManySessions(t *testing.T) {
 	pace.Store(int64(time.Second)) // each step ends after its first commit
 	scanned, deleted, steps := 0, 0, 0
 	for cursor := ""; ; {
-		s, _, err := n.Purge(t.Context(), root, engine.PurgeFilter{User: who[0].User}, cursor, false)
+		s, _, err := messageadmin.Purge(t.Context(), n.Engine, root, messageadmin.PurgeFilter{User: who[0].User}, cursor, false)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +78,7 @@ func TestPurgeBeforeManySessions(t *testing.T) {
 
 func setupInvite(t *testing.T, n *enginetest.API) string {
 	t.Helper()
-	invite, err := n.SetupInvite()
+	invite, err := invites.SetupInvite(n.Engine)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,10 +105,10 @@ func TestPurge(t *testing.T) {
 		}
 	}
 	late := engine.Time(clock.Now().Add(-100 * time.Second).UnixMilli())
-	purge := func(f engine.PurgeFilter, dry bool) (deleted, steps int) {
+	purge := func(f messageadmin.PurgeFilter, dry bool) (deleted, steps int) {
 		t.Helper()
 		for cursor := ""; ; steps++ {
-			s, _, err := n.Purge(t.Context(), root, f, cursor, dry)
+			s, _, err := messageadmin.Purge(t.Context(), n.Engine, root, f, cursor, dry)
 			if err != nil || s.Scanned > 1000 || steps > 10 {
 				t.Fatalf("step %d: %+v, %v", steps, s, err)
 			}
@@ -115,7 +118,7 @@ func TestPurge(t *testing.T) {
 			cursor = *s.Next
 		}
 	}
-	for _, f := range []engine.PurgeFilter{{User: bob.User, Room: rooms[0], Before: late}, {After: late, Room: rooms[1]}, {User: bob.User}, {Before: late}} {
+	for _, f := range []messageadmin.PurgeFilter{{User: bob.User, Room: rooms[0], Before: late}, {After: late, Room: rooms[1]}, {User: bob.User}, {Before: late}} {
 		want := 0
 		for id, m := range posts {
 			if (f.User.IsZero() || m.User == f.User) && (f.Room.IsZero() || m.Room == f.Room) && (f.After == 0 || m.At >= f.After) && (f.Before == 0 || m.At < f.Before) {
@@ -126,7 +129,7 @@ func TestPurge(t *testing.T) {
 		dry, _ := purge(f, true)
 		got, steps := purge(f, false)
 		again, _ := purge(f, false)
-		if want == 0 || dry != want || got != want || again != 0 || (f == engine.PurgeFilter{User: bob.User} && steps < 2) {
+		if want == 0 || dry != want || got != want || again != 0 || (f == messageadmin.PurgeFilter{User: bob.User} && steps < 2) {
 			t.Errorf("%+v: dry %d, deleted %d in %d steps, then %d; want %d", f, dry, got, steps, again, want)
 		}
 	}
@@ -136,10 +139,10 @@ func TestPurge(t *testing.T) {
 		}
 	}
 	for _, bad := range []struct {
-		f      engine.PurgeFilter
+		f      messageadmin.PurgeFilter
 		cursor string
-	}{{}, {engine.PurgeFilter{User: ann.User}, "x"}, {engine.PurgeFilter{Room: rooms[0]}, rooms[1].String() + "." + root.User.String()}} {
-		if _, _, err := n.Purge(t.Context(), root, bad.f, bad.cursor, true); engine.AsError(err).Code != engine.CodeInvalidField {
+	}{{}, {messageadmin.PurgeFilter{User: ann.User}, "x"}, {messageadmin.PurgeFilter{Room: rooms[0]}, rooms[1].String() + "." + root.User.String()}} {
+		if _, _, err := messageadmin.Purge(t.Context(), n.Engine, root, bad.f, bad.cursor, true); engine.AsError(err).Code != engine.CodeInvalidField {
 			t.Errorf("%+v: %v", bad, err)
 		}
 	}
@@ -151,8 +154,8 @@ func TestPurgeOfNoTime(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	ann := n.AddUser("ann")
 	m := n.AddPost(ann, n.AddRoom("garden", ann), "hello")
-	for _, f := range []engine.PurgeFilter{{Before: -1}, {Room: m.Room, Before: -1}, {Room: m.Room, After: -1}} {
-		if s, _, err := n.Purge(t.Context(), engine.TheOperator, f, "", false); engine.AsError(err).Code != engine.CodeInvalidField {
+	for _, f := range []messageadmin.PurgeFilter{{Before: -1}, {Room: m.Room, Before: -1}, {Room: m.Room, After: -1}} {
+		if s, _, err := messageadmin.Purge(t.Context(), n.Engine, engine.TheOperator, f, "", false); engine.AsError(err).Code != engine.CodeInvalidField {
 			t.Errorf("%+v: %+v, %v", f, s, err)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -28,7 +28,7 @@ const (
 )
 
 // subscribers belong to a room or, for administrators, to the server. Key and value are the user.
-var subscribers = core.RecordType[core.ID]{
+var subscribers = engine.RecordType[engine.ID]{
 	Name: "report.subscriber", Owner: lifecycle.Server | lifecycle.Room, Key: lifecycle.Key{lifecycle.User},
 	Refs: lifecycle.Refs{"": lifecycle.User},
 }
@@ -43,17 +43,17 @@ func subscribe(ctx context.Context, c *feature.Call, in AlertSubscription) (none
 	if len(in.Rooms) > feature.MaxNamed {
 		return none, feature.Invalid("rooms", "too_long", "too many rooms in the request")
 	}
-	owners := map[core.RecordOwner]bool{core.OfServer: true}
+	owners := map[engine.RecordOwner]bool{engine.OfServer: true}
 	for _, text := range in.Rooms {
 		room, err := feature.IDField("rooms", text)
 		if err != nil {
 			return none, err
 		}
-		owners[core.OfRoom(room)] = true
+		owners[engine.OfRoom(room)] = true
 	}
-	return none, c.Update(ctx, func(u *core.Update) (err error) {
+	return none, c.Update(ctx, func(u *engine.Update) (err error) {
 		for owner := range owners {
-			err = cmp.Or(err, core.IgnoreNotFound(addSubscriber(u, owner, c.Who.User)))
+			err = cmp.Or(err, engine.IgnoreNotFound(addSubscriber(u, owner, c.Who.User)))
 		}
 		return err
 	})
@@ -61,7 +61,7 @@ func subscribe(ctx context.Context, c *feature.Call, in AlertSubscription) (none
 
 // addSubscriber subscribes a user who has the role, unless the list is full. It removes those who have
 // lost theirs.
-func addSubscriber(u *core.Update, owner core.RecordOwner, user core.ID) error {
+func addSubscriber(u *engine.Update, owner engine.RecordOwner, user engine.ID) error {
 	_, found, err1 := subscribers.Get(u, owner, user.String())
 	may, err2 := moderates(u, owner, user)
 	if err := cmp.Or(err1, err2); err != nil || found || !may {
@@ -80,35 +80,35 @@ func addSubscriber(u *core.Update, owner core.RecordOwner, user core.ID) error {
 	return subscribers.Set(u, owner, user.String(), user)
 }
 
-func moderates(from core.Reader, owner core.RecordOwner, user core.ID) (bool, error) {
-	if owner == core.OfServer {
+func moderates(from engine.Reader, owner engine.RecordOwner, user engine.ID) (bool, error) {
+	if owner == engine.OfServer {
 		u, err := from.User(user)
 		return u.Admin(), err
 	}
 	role, err := from.Role(owner.Room, user)
-	return role >= core.RoleModerator, err
+	return role >= engine.RoleModerator, err
 }
 
 // alertAll tells the subscribers of a stored report. After an error the reporter may repeat it.
-func alertAll(ctx context.Context, e *core.Engine, ref reportRef) error {
+func alertAll(ctx context.Context, e *engine.Engine, ref reportRef) error {
 	if e.AppMode() {
 		return nil
 	}
-	admins, err1 := subscribers.List(e.Store(), core.OfServer)
-	moderators, err2 := subscribers.List(e.Store(), core.OfRoom(ref.Room))
+	admins, err1 := subscribers.List(e.Store(), engine.OfServer)
+	moderators, err2 := subscribers.List(e.Store(), engine.OfRoom(ref.Room))
 	for _, s := range append(admins, moderators...) {
 		if s.Value == ref.By {
 			continue
 		}
-		if err := alert(ctx, e, ref, s.Value); err != nil && !denied(err) && !errors.Is(err, core.ErrUnauthorized) {
+		if err := alert(ctx, e, ref, s.Value); err != nil && !denied(err) && !errors.Is(err, engine.ErrUnauthorized) {
 			return err
 		}
 	}
 	return cmp.Or(err1, err2)
 }
 
-func alert(ctx context.Context, e *core.Engine, ref reportRef, user core.ID) error {
-	who := &core.Identity{User: user}
+func alert(ctx context.Context, e *engine.Engine, ref reportRef, user engine.ID) error {
+	who := &engine.Identity{User: user}
 	_, err := reported(&feature.Call{Engine: e, Who: who}, ref, e.Administers(who) == nil)
 	if err := cmp.Or(err, e.CheckAccount(user), e.Accepts(user, ref.By)); err != nil {
 		return err
@@ -126,8 +126,8 @@ func alert(ctx context.Context, e *core.Engine, ref reportRef, user core.ID) err
 			return err
 		}
 	}
-	nonce := core.DerivedID("alert", ref.key()).String()
+	nonce := engine.DerivedID("alert", ref.key()).String()
 	data := fmt.Sprintf(alertData, ref.Room, ref.Message)
-	_, _, err = e.PostSystem(ctx, core.TheOperator, core.NewMessage{Room: id, Body: alertBody, Data: data, Nonce: nonce})
+	_, _, err = e.PostSystem(ctx, engine.TheOperator, engine.NewMessage{Room: id, Body: alertBody, Data: data, Nonce: nonce})
 	return err
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -13,16 +13,16 @@ import (
 
 func TestReportAlerts(t *testing.T) {
 	x := enginetest.NewTeam(t, moderation.Feature)
-	all := []*core.Identity{x.Root, x.Ann, x.Bob}
+	all := []*engine.Identity{x.Root, x.Ann, x.Bob}
 	for _, who := range all {
 		x.Do(enginetest.As(who), "subscribeAlerts", `{"rooms":["`+x.Tea.String()+`"]}`)
 	}
-	report := func(author *core.Identity, want ...int) {
+	report := func(author *engine.Identity, want ...int) {
 		t.Helper()
 		x.Do(feature.Call{Who: x.Cyd, Message: x.AddPost(author, x.Tea, "spam").ID}, "reportMessage", "{}")
 		for i, who := range all {
-			r, err := x.Engine.Room(who, core.DerivedID(rooms.Alerts, who.User.String()))
-			if core.IgnoreNotFound(err) != nil || r.Unread != want[i] {
+			r, err := x.Engine.Room(who, engine.DerivedID(rooms.Alerts, who.User.String()))
+			if engine.IgnoreNotFound(err) != nil || r.Unread != want[i] {
 				t.Errorf("user %d has %d alerts, want %d: %v", i, r.Unread, want[i], err)
 			}
 		}

@@ -5,31 +5,31 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 )
 
 // The engine stores a deletion in the same write that deletes its account. Nodes finish it as they do
 // a ban's job (purge.go): each at once, and again before the record is removed a day later.
-var deletions = core.RecordType[deletion](accounts.Deletions)
+var deletions = engine.RecordType[deletion](accounts.Deletions)
 
 type deletion accounts.Deletion
 
 // run ends the memberships that are left and, if asked, deletes the messages and other contributions. It
 // scans all messages: one that was imported can be older than its account.
-func (d deletion) run(ctx context.Context, e *core.Engine) error {
-	if _, err := accounts.DeleteAccount(ctx, e, core.TheOperator, d.User); err != nil || !d.Messages {
+func (d deletion) run(ctx context.Context, e *engine.Engine) error {
+	if _, err := accounts.DeleteAccount(ctx, e, engine.TheOperator, d.User); err != nil || !d.Messages {
 		return err
 	}
 	for cursor := ""; ; {
 		began := time.Now()
-		step, _, err := messageadmin.Purge(ctx, e, core.TheOperator, messageadmin.PurgeFilter{User: d.User}, cursor, false)
+		step, _, err := messageadmin.Purge(ctx, e, engine.TheOperator, messageadmin.PurgeFilter{User: d.User}, cursor, false)
 		if err != nil {
 			return err
 		}
 		if step.Next == nil {
-			_, err = removeContributions(ctx, e, d.User, core.ID{})
+			_, err = removeContributions(ctx, e, d.User, engine.ID{})
 			return err
 		}
 		if !sleep(ctx, time.Since(began)) { // leaves a CPU half free
@@ -40,8 +40,8 @@ func (d deletion) run(ctx context.Context, e *core.Engine) error {
 }
 
 // runDeletions runs the deletions that are not done or have expired, and returns when the next one expires.
-func runDeletions(ctx context.Context, e *core.Engine, done map[deletion]bool) (wait time.Duration, err error) {
-	list, err := deletions.List(e.Store(), core.RecordOwner{})
+func runDeletions(ctx context.Context, e *engine.Engine, done map[deletion]bool) (wait time.Duration, err error) {
+	list, err := deletions.List(e.Store(), engine.RecordOwner{})
 	wait = jobLifetime
 	for _, r := range list {
 		d := r.Value
@@ -54,11 +54,11 @@ func runDeletions(ctx context.Context, e *core.Engine, done map[deletion]bool) (
 		failed := d.run(ctx, e)
 		if done[d] = failed == nil; left <= 0 && failed == nil {
 			delete(done, d)
-			_, failed = e.Update(ctx, func(u *core.Update) error {
-				if stored, _, err := deletions.Get(u, core.RecordOwner{}, r.Key); err != nil || stored != d {
+			_, failed = e.Update(ctx, func(u *engine.Update) error {
+				if stored, _, err := deletions.Get(u, engine.RecordOwner{}, r.Key); err != nil || stored != d {
 					return err // the request was repeated
 				}
-				return deletions.Remove(u, core.RecordOwner{}, r.Key)
+				return deletions.Remove(u, engine.RecordOwner{}, r.Key)
 			})
 		}
 		err = errors.Join(err, failed)

@@ -2,7 +2,7 @@
 // bans from a room, reports of messages, removing reactions, and banning a user together with their
 // messages. It also tells clients which rights the caller has.
 //
-// All its state is records. The engine enforces rules and bans (internal/core/rules.go); this package checks
+// All its state is records. The engine enforces rules and bans (engine/rules.go); this package checks
 // who may change them, and writes them.
 package moderation
 
@@ -14,7 +14,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/pins"
@@ -101,7 +101,7 @@ var Feature = feature.Feature{
 
 // Rights is what the server would let the caller do.
 type Rights struct {
-	Rights []core.RightName `json:"rights"`
+	Rights []engine.RightName `json:"rights"`
 	// PostIn is how long slow mode makes the caller's next post wait.
 	PostIn int64 `json:"post_in_ms,omitempty" schema:"minimum=1"`
 	// Banned is set if the caller is banned from the room.
@@ -127,10 +127,10 @@ func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, e
 	rights, err1 := rooms.ServerRights(c.Engine, c.Who)
 	due, err2 := accounts.FactorDue(c.Engine, c.Who)
 	return Rights{
-		Rights: append([]core.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, core.AppDirectRooms) != nil,
+		Rights: append([]engine.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, engine.AppDirectRooms) != nil,
 		AppMode: c.Engine.AppMode(), ExternalSession: c.Who.Token.IsZero(), FactorMissing: c.Engine.Administers(c.Who) == accounts.ErrFactorMissing,
 		FactorDue: due,
-	}, core.FirstError(err1, err2)
+	}, engine.FirstError(err1, err2)
 }
 
 func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
@@ -139,11 +139,11 @@ func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, err
 		return Rights{}, err
 	}
 	for _, r := range []struct {
-		name core.RightName
+		name engine.RightName
 		err  error
 	}{
-		{"pin", pins.Authorize(c)}, {"ban_members", authorize(c, core.RightRemove)},
-		{"set_rules", authorize(c, core.RightChange)}, {"report", nil},
+		{"pin", pins.Authorize(c)}, {"ban_members", authorize(c, engine.RightRemove)},
+		{"set_rules", authorize(c, engine.RightChange)}, {"report", nil},
 	} {
 		if r.err == nil {
 			rights = append(rights, r.name)
@@ -151,39 +151,39 @@ func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, err
 			return Rights{}, r.err
 		}
 	}
-	_, banned, err := core.RoomBans.Get(c.Engine.Store(), core.RecordOwner{Room: c.Room}, c.Who.User.String())
+	_, banned, err := engine.RoomBans.Get(c.Engine.Store(), engine.RecordOwner{Room: c.Room}, c.Who.User.String())
 	manage, err1 := rooms.MembersManage(c.Engine, c.Room)
 	alone, err2 := rooms.WhyAlone(c.Engine, c.Who.User, c.Room)
-	return Rights{Rights: rights, PostIn: wait.Milliseconds(), Banned: banned, MembersManage: manage, Alone: alone}, core.FirstError(err, err1, err2)
+	return Rights{Rights: rights, PostIn: wait.Milliseconds(), Banned: banned, MembersManage: manage, Alone: alone}, engine.FirstError(err, err1, err2)
 }
 
 // denied reports whether a check of rights has said no, as opposed to having failed.
 func denied(err error) bool {
-	code := core.AsError(err).Code
-	return code == core.CodeForbidden || code == core.CodeNotFound || code == core.CodeConflict
+	code := engine.AsError(err).Code
+	return code == engine.CodeForbidden || code == engine.CodeNotFound || code == engine.CodeConflict
 }
 
 // authorize checks that the caller has a right in the room. Below /admin, administrators have the
 // operator's rights, as for members and roles.
-func authorize(c *feature.Call, right core.Right) error {
+func authorize(c *feature.Call, right engine.Right) error {
 	who := c.Who
 	if c.Admin {
-		who = core.TheOperator
+		who = engine.TheOperator
 	}
 	room, err := c.Engine.Authorize(who, c.Room, right)
 	if err == nil && room.Direct {
-		err = &core.Error{Code: core.CodeConflict, Message: "a direct room has no rules and no bans"}
+		err = &engine.Error{Code: engine.CodeConflict, Message: "a direct room has no rules and no bans"}
 	}
 	return err
 }
 
 // findUser returns the user that a request names.
-func findUser(c *feature.Call, ref string) (core.User, error) {
+func findUser(c *feature.Call, ref string) (engine.User, error) {
 	if ref == "" {
-		return core.User{}, feature.Invalid("user", "required", "user is missing: an id or a username")
+		return engine.User{}, feature.Invalid("user", "required", "user is missing: an id or a username")
 	}
 	u, err := c.Engine.FindInvitee(c.Who, strings.TrimPrefix(ref, "@"))
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		err = feature.Invalid("user", "unknown", fmt.Sprintf("there is no user %.100q", ref))
 	}
 	return u, err

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/invites"
@@ -36,13 +36,13 @@ const (
 	startDelay    = requestTime + time.Second // keeps the nodes from working beside the request
 )
 
-var purgeJobs = core.RecordType[purgeJob](bans.PurgeJobs)
+var purgeJobs = engine.RecordType[purgeJob](bans.PurgeJobs)
 
 type purgeJob struct {
-	User core.ID   `json:"user"`
-	Room core.ID   `json:"room,omitzero"` // zero: all rooms
-	By   core.ID   `json:"by,omitzero"`   // of a room's job
-	Ban  core.Time `json:"ban"`           // when its ban was created
+	User engine.ID   `json:"user"`
+	Room engine.ID   `json:"room,omitzero"` // zero: all rooms
+	By   engine.ID   `json:"by,omitzero"`   // of a room's job
+	Ban  engine.Time `json:"ban"`           // when its ban was created
 }
 
 // key returns the key of the job's record. Jobs run in order of key, so those of rooms come last: any user
@@ -59,39 +59,39 @@ func (j purgeJob) admit(c *feature.Call) error {
 	if c.Engine.Administers(c.Who) == nil {
 		return nil
 	}
-	jobs, err := purgeJobs.List(c.Engine.Store(), core.RecordOwner{})
-	jobs = slices.DeleteFunc(jobs, func(r core.Record[purgeJob]) bool { return r.Value.By != j.By })
+	jobs, err := purgeJobs.List(c.Engine.Store(), engine.RecordOwner{})
+	jobs = slices.DeleteFunc(jobs, func(r engine.Record[purgeJob]) bool { return r.Value.By != j.By })
 	if len(jobs) >= maxJobsOfUser {
-		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("you have deleted the messages of %d users within a day: ask an administrator, or ban without deleting", len(jobs))}
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("you have deleted the messages of %d users within a day: ask an administrator, or ban without deleting", len(jobs))}
 	}
 	return err
 }
 
-func (j purgeJob) store(u *core.Update, ban core.Time) error {
+func (j purgeJob) store(u *engine.Update, ban engine.Time) error {
 	j.Ban = ban
-	return purgeJobs.Set(u, core.RecordOwner{}, j.key(), j)
+	return purgeJobs.Set(u, engine.RecordOwner{}, j.key(), j)
 }
 
 // holds reports whether the job's ban is still there.
-func (j purgeJob) holds(store core.Store) (bool, error) {
+func (j purgeJob) holds(store engine.Store) (bool, error) {
 	if !j.Room.IsZero() {
-		ban, found, err := core.RoomBans.Get(store, core.RecordOwner{Room: j.Room}, j.User.String())
+		ban, found, err := engine.RoomBans.Get(store, engine.RecordOwner{Room: j.Room}, j.User.String())
 		return found && ban.At >= j.Ban, err
 	}
-	ban, err := store.BanOf(core.Ban{User: j.User})
-	if errors.Is(err, core.ErrNotFound) {
+	ban, err := store.BanOf(engine.Ban{User: j.User})
+	if errors.Is(err, engine.ErrNotFound) {
 		return false, nil
 	}
 	return ban.CreatedAt >= j.Ban && (ban.Until == 0 || time.Now().Before(ban.Until.Std())), err
 }
 
 // removeRest removes the user's contributions and, after a ban from the server, their profile and reports.
-func (j purgeJob) removeRest(ctx context.Context, e *core.Engine) (receipt core.Receipt, err error) {
+func (j purgeJob) removeRest(ctx context.Context, e *engine.Engine) (receipt engine.Receipt, err error) {
 	if holds, err := j.holds(e.Store()); err != nil || !holds {
 		return receipt, err
 	}
 	if j.Room.IsZero() {
-		_, err := messageadmin.PurgeProfile(ctx, e, core.TheOperator, j.User)
+		_, err := messageadmin.PurgeProfile(ctx, e, engine.TheOperator, j.User)
 		if err := errors.Join(err, removeReportsBy(ctx, e, j.User)); err != nil {
 			return receipt, err
 		}
@@ -100,23 +100,23 @@ func (j purgeJob) removeRest(ctx context.Context, e *core.Engine) (receipt core.
 }
 
 // removeContributions removes what a user has added to other people's messages: in one room, or in all.
-func removeContributions(ctx context.Context, e *core.Engine, user, room core.ID) (core.Receipt, error) {
+func removeContributions(ctx context.Context, e *engine.Engine, user, room engine.ID) (engine.Receipt, error) {
 	if err := references.RemoveAuthored(ctx, e, user, room); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return messageadmin.PurgeReactions(ctx, e, core.TheOperator, messageadmin.ReactionFilter{Room: room, User: user})
+	return messageadmin.PurgeReactions(ctx, e, engine.TheOperator, messageadmin.ReactionFilter{Room: room, User: user})
 }
 
 // deleteMessages works in steps, for as long as proceed returns true. It passes proceed the time
 // that the last step took, and the result of that step.
-func (j purgeJob) deleteMessages(ctx context.Context, e *core.Engine, proceed func(time.Duration, messageadmin.PurgeStep, core.Receipt) bool) error {
+func (j purgeJob) deleteMessages(ctx context.Context, e *engine.Engine, proceed func(time.Duration, messageadmin.PurgeStep, engine.Receipt) bool) error {
 	account, err := e.Store().Account(j.User)
 	if err != nil {
 		return err
 	}
 	// No index lists a user's messages, but only imported ones are older than the account. The margin is for
 	// an account that two nodes created, with different clocks.
-	filter := messageadmin.PurgeFilter{User: j.User, Room: j.Room, After: max(0, account.CreatedAt-core.Time(jobLifetime.Milliseconds()))}
+	filter := messageadmin.PurgeFilter{User: j.User, Room: j.Room, After: max(0, account.CreatedAt-engine.Time(jobLifetime.Milliseconds()))}
 	if e.HasImports() {
 		filter.After = 0
 	}
@@ -125,7 +125,7 @@ func (j purgeJob) deleteMessages(ctx context.Context, e *core.Engine, proceed fu
 			return err
 		}
 		began := time.Now()
-		step, receipt, err := messageadmin.Purge(ctx, e, core.TheOperator, filter, cursor, false)
+		step, receipt, err := messageadmin.Purge(ctx, e, engine.TheOperator, filter, cursor, false)
 		if err != nil || !proceed(time.Since(began), step, receipt) || step.Next == nil {
 			return err
 		}
@@ -148,12 +148,12 @@ func (r *PurgeResult) Fields(string) []string {
 
 // purgeNow does the request's share of a job. After an error StartPurger does the rest.
 func purgeNow(ctx context.Context, c *feature.Call, key string) (r PurgeResult) {
-	job, _, err := purgeJobs.Get(c.Engine.Store(), core.RecordOwner{}, key)
+	job, _, err := purgeJobs.Get(c.Engine.Store(), engine.RecordOwner{}, key)
 	if err != nil {
 		return r
 	}
 	deadline, steps := time.Now().Add(requestTime), 0
-	_ = job.deleteMessages(ctx, c.Engine, func(_ time.Duration, step messageadmin.PurgeStep, receipt core.Receipt) bool {
+	_ = job.deleteMessages(ctx, c.Engine, func(_ time.Duration, step messageadmin.PurgeStep, receipt engine.Receipt) bool {
 		r.Deleted, r.Finished, c.Receipt = r.Deleted+step.Deleted, step.Next == nil, receipt
 		steps++
 		return steps < requestSteps && time.Now().Before(deadline)
@@ -183,15 +183,15 @@ func banAndPurge(ctx context.Context, c *feature.Call, in BanAndPurge) (r PurgeR
 	if err != nil {
 		return r, err
 	}
-	if _, err := bans.Ban(ctx, c.Engine, c.Who, core.Ban{User: user.ID, Reason: in.Reason}); err != nil {
+	if _, err := bans.Ban(ctx, c.Engine, c.Who, engine.Ban{User: user.ID, Reason: in.Reason}); err != nil {
 		return r, err
 	}
-	ban, err := c.Engine.Store().BanOf(core.Ban{User: user.ID})
+	ban, err := c.Engine.Store().BanOf(engine.Ban{User: user.ID})
 	if err != nil {
 		return r, err
 	}
 	job := purgeJob{User: user.ID}
-	if err := c.Update(ctx, func(u *core.Update) error { return job.store(u, ban.CreatedAt) }); err != nil {
+	if err := c.Update(ctx, func(u *engine.Update) error { return job.store(u, ban.CreatedAt) }); err != nil {
 		return r, err
 	}
 	revoked := false
@@ -205,12 +205,12 @@ func banAndPurge(ctx context.Context, c *feature.Call, in BanAndPurge) (r PurgeR
 	return r, nil
 }
 
-func startService(e *core.Engine, _ feature.Settings) (stop func() error, err error) {
+func startService(e *engine.Engine, _ feature.Settings) (stop func() error, err error) {
 	return StartPurger(e, e.Logger()), nil
 }
 
 // StartPurger runs the jobs on this node until stop is called. Call it on every node.
-func StartPurger(e *core.Engine, log *slog.Logger) (stop func() error) {
+func StartPurger(e *engine.Engine, log *slog.Logger) (stop func() error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	changed, unwatch := purgeJobs.Watch(e)
 	deleted, unwatchDeletions := deletions.Watch(e)
@@ -253,8 +253,8 @@ func StartPurger(e *core.Engine, log *slog.Logger) (stop func() error) {
 	}
 }
 
-func currentJobs(e *core.Engine) (map[purgeJob]bool, error) {
-	records, err := purgeJobs.List(e.Store(), core.RecordOwner{})
+func currentJobs(e *engine.Engine) (map[purgeJob]bool, error) {
+	records, err := purgeJobs.List(e.Store(), engine.RecordOwner{})
 	jobs := make(map[purgeJob]bool, len(records))
 	for _, r := range records {
 		jobs[r.Value] = true
@@ -263,8 +263,8 @@ func currentJobs(e *core.Engine) (map[purgeJob]bool, error) {
 }
 
 // runJobs runs the due jobs that are not done or have expired, and returns when the next one expires.
-func runJobs(ctx context.Context, e *core.Engine, due, done map[purgeJob]bool) (wait time.Duration, err error) {
-	jobs, err := purgeJobs.List(e.Store(), core.RecordOwner{})
+func runJobs(ctx context.Context, e *engine.Engine, due, done map[purgeJob]bool) (wait time.Duration, err error) {
+	jobs, err := purgeJobs.List(e.Store(), engine.RecordOwner{})
 	wait = jobLifetime
 	for _, r := range jobs {
 		job := r.Value
@@ -279,27 +279,27 @@ func runJobs(ctx context.Context, e *core.Engine, due, done map[purgeJob]bool) (
 			}
 		}
 		// The pause leaves a CPU half free.
-		failed := job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ core.Receipt) bool { return sleep(ctx, took) })
+		failed := job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ engine.Receipt) bool { return sleep(ctx, took) })
 		if failed == nil {
 			_, failed = job.removeRest(ctx, e)
 		}
-		if done[job] = failed == nil; left <= 0 && (failed == nil || errors.Is(failed, core.ErrNotFound)) && ctx.Err() == nil {
+		if done[job] = failed == nil; left <= 0 && (failed == nil || errors.Is(failed, engine.ErrNotFound)) && ctx.Err() == nil {
 			delete(done, job)
 			failed = removeJob(ctx, e, job)
 		}
-		if !errors.Is(failed, core.ErrNotFound) { // otherwise its room is deleted, or has not arrived
+		if !errors.Is(failed, engine.ErrNotFound) { // otherwise its room is deleted, or has not arrived
 			err = errors.Join(err, failed)
 		}
 	}
 	return wait, err
 }
 
-func removeJob(ctx context.Context, e *core.Engine, job purgeJob) error {
-	_, err := e.Update(ctx, func(u *core.Update) error {
-		if stored, _, err := purgeJobs.Get(u, core.RecordOwner{}, job.key()); err != nil || stored != job {
+func removeJob(ctx context.Context, e *engine.Engine, job purgeJob) error {
+	_, err := e.Update(ctx, func(u *engine.Update) error {
+		if stored, _, err := purgeJobs.Get(u, engine.RecordOwner{}, job.key()); err != nil || stored != job {
 			return err // a new ban has replaced it
 		}
-		return purgeJobs.Remove(u, core.RecordOwner{}, job.key())
+		return purgeJobs.Remove(u, engine.RecordOwner{}, job.key())
 	})
 	return err
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 )
@@ -18,16 +18,16 @@ type ReactionRemoval struct {
 func removeReactions(ctx context.Context, c *feature.Call, in ReactionRemoval) (none feature.None, err error) {
 	who := c.Who
 	if c.Admin { // as for deleting a message by its id
-		who = core.TheOperator
+		who = engine.TheOperator
 	}
-	if _, err := c.Engine.Authorize(who, c.Room, core.RightDelete); err != nil {
+	if _, err := c.Engine.Authorize(who, c.Room, engine.RightDelete); err != nil {
 		return none, err
 	}
-	m, err := c.Engine.Store().Message(c.Room, c.Message, core.ID{})
-	if err == nil && in.Emoji != "" && !slices.ContainsFunc(m.Reactions, func(r core.ReactionCount) bool { return r.Emoji == in.Emoji }) {
+	m, err := c.Engine.Store().Message(c.Room, c.Message, engine.ID{})
+	if err == nil && in.Emoji != "" && !slices.ContainsFunc(m.Reactions, func(r engine.ReactionCount) bool { return r.Emoji == in.Emoji }) {
 		err = c.Engine.CheckReaction(in.Emoji) // a name such as "smile" would match nothing
 	}
-	var user core.User
+	var user engine.User
 	switch {
 	case err != nil:
 	case in.User != "":

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/people"
@@ -28,53 +28,53 @@ const (
 )
 
 var (
-	reports = core.RecordType[reportRecord]{ // by reporter
+	reports = engine.RecordType[reportRecord]{ // by reporter
 		Name: "message.report", Owner: lifecycle.Message, Key: lifecycle.Key{lifecycle.WeakUser}, Personal: true, Withheld: []string{"body"},
 	}
-	reportIndex = core.RecordType[reportRef]{
+	reportIndex = engine.RecordType[reportRef]{
 		Name: "server.report", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Message, lifecycle.WeakUser},
 		Refs: lifecycle.Refs{"room": lifecycle.Room, "message": lifecycle.Message, "by": lifecycle.WeakUser},
 	}
 )
 
 type reportRecord struct {
-	Reason  string    `json:"reason,omitempty"`
-	At      core.Time `json:"at"`
-	Body    string    `json:"body,omitempty"`
-	Trimmed bool      `json:"trimmed,omitempty"` // Body has expired
+	Reason  string      `json:"reason,omitempty"`
+	At      engine.Time `json:"at"`
+	Body    string      `json:"body,omitempty"`
+	Trimmed bool        `json:"trimmed,omitempty"` // Body has expired
 }
 
 type reportRef struct {
-	Room    core.ID `json:"room"`
-	Message core.ID `json:"message"`
-	By      core.ID `json:"by"`
+	Room    engine.ID `json:"room"`
+	Message engine.ID `json:"message"`
+	By      engine.ID `json:"by"`
 }
 
 func (r reportRef) key() string { return r.Message.String() + "/" + r.By.String() }
 
-func (r reportRef) owner() core.RecordOwner {
-	return core.RecordOwner{Room: r.Room, Message: r.Message}
+func (r reportRef) owner() engine.RecordOwner {
+	return engine.RecordOwner{Room: r.Room, Message: r.Message}
 }
 
 // load returns a report, and whether it is open. Those of banned accounts are not, so one
 // ban clears a flood of false reports.
-func (r reportRef) load(store core.Store) (record keptReport, open bool, err error) {
+func (r reportRef) load(store engine.Store) (record keptReport, open bool, err error) {
 	if record, open, err = r.read(store); err != nil || !open {
 		return record, false, err
 	}
-	ban, err := store.BanOf(core.Ban{User: r.By})
-	if err == nil && ban.CreatedAt >= record.At || err != nil && !errors.Is(err, core.ErrNotFound) {
+	ban, err := store.BanOf(engine.Ban{User: r.By})
+	if err == nil && ban.CreatedAt >= record.At || err != nil && !errors.Is(err, engine.ErrNotFound) {
 		return record, false, err
 	}
 	return record, true, nil
 }
 
-func (r reportRef) remove(u *core.Update) error {
-	return errors.Join(reportIndex.Remove(u, core.RecordOwner{}, r.key()), reports.Remove(u, r.owner(), r.By.String()), keptReports.Remove(u, core.OfServer, r.keptKey()))
+func (r reportRef) remove(u *engine.Update) error {
+	return errors.Join(reportIndex.Remove(u, engine.RecordOwner{}, r.key()), reports.Remove(u, r.owner(), r.By.String()), keptReports.Remove(u, engine.OfServer, r.keptKey()))
 }
 
 // removeReportsBy removes a user's reports, which lifting their ban would open again.
-func removeReportsBy(ctx context.Context, e *core.Engine, user core.ID) error {
+func removeReportsBy(ctx context.Context, e *engine.Engine, user engine.ID) error {
 	refs, err := allReports(e.Store())
 	for _, r := range refs {
 		if r.By == user && err == nil {
@@ -103,7 +103,7 @@ func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.No
 	if err != nil {
 		return none, err
 	}
-	err = c.Update(ctx, func(u *core.Update) error {
+	err = c.Update(ctx, func(u *engine.Update) error {
 		for _, r := range closed {
 			if err := r.remove(u); err != nil {
 				return err
@@ -112,7 +112,7 @@ func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.No
 		if err := reports.Set(u, ref.owner(), ref.By.String(), reportRecord{Reason: reason, At: u.Now(), Body: feature.Clip(m.Body, maxQuote)}); err != nil {
 			return err
 		}
-		return reportIndex.Set(u, core.RecordOwner{}, ref.key(), ref)
+		return reportIndex.Set(u, engine.RecordOwner{}, ref.key(), ref)
 	})
 	if err != nil {
 		return none, err
@@ -122,7 +122,7 @@ func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.No
 
 // makeRoomFor checks the limits for a new report, and returns the closed ones to remove. It is too slow
 // for the committer, so concurrent reports may exceed a limit by a few.
-func makeRoomFor(store core.Store, added reportRef) (closed []reportRef, err error) {
+func makeRoomFor(store engine.Store, added reportRef) (closed []reportRef, err error) {
 	index, err := allReports(store)
 	all, own := 0, 0
 	for _, r := range index {
@@ -141,9 +141,9 @@ func makeRoomFor(store core.Store, added reportRef) (closed []reportRef, err err
 		}
 	}
 	if own >= maxReportsOfUser {
-		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("you have %d open reports: wait until a moderator has looked at them", own)}
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("you have %d open reports: wait until a moderator has looked at them", own)}
 	} else if all >= maxReports {
-		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("the server has %d open reports: write to an administrator instead", all)}
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("the server has %d open reports: write to an administrator instead", all)}
 	}
 	return closed, err
 }
@@ -156,16 +156,16 @@ func dismiss(ctx context.Context, c *feature.Call, none feature.None) (feature.N
 	index = slices.DeleteFunc(index, func(r reportRef) bool { return r.Room != c.Room || r.Message != c.Message })
 	admin := c.Engine.Administers(c.Who) == nil
 	if len(index) == 0 || !admin { // a private room exists for administrators only through its reports
-		if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightDelete); err != nil {
+		if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightDelete); err != nil {
 			return none, err
 		}
 	}
-	if m, err := c.Engine.Store().Message(c.Room, c.Message, core.ID{}); err != nil && (len(index) == 0 || !admin) {
+	if m, err := c.Engine.Store().Message(c.Room, c.Message, engine.ID{}); err != nil && (len(index) == 0 || !admin) {
 		return none, err
 	} else if m.User == c.Who.User && !admin {
-		return none, &core.Error{Code: core.CodeForbidden, Message: "another moderator or an administrator handles reports of your own messages"}
+		return none, &engine.Error{Code: engine.CodeForbidden, Message: "another moderator or an administrator handles reports of your own messages"}
 	}
-	return none, c.Update(ctx, func(u *core.Update) (err error) {
+	return none, c.Update(ctx, func(u *engine.Update) (err error) {
 		for _, r := range index {
 			err = errors.Join(err, r.remove(u))
 		}
@@ -175,33 +175,33 @@ func dismiss(ctx context.Context, c *feature.Call, none feature.None) (feature.N
 
 // Report is one user's report of a message.
 type Report struct {
-	By     core.ID   `json:"by"`
-	Reason string    `json:"reason,omitempty"`
-	At     core.Time `json:"at"`
-	Body   string    `json:"body,omitempty"` // the first 300 bytes of the message at that time, if they have changed or were deleted since; for 30 days
+	By     engine.ID   `json:"by"`
+	Reason string      `json:"reason,omitempty"`
+	At     engine.Time `json:"at"`
+	Body   string      `json:"body,omitempty"` // the first 300 bytes of the message at that time, if they have changed or were deleted since; for 30 days
 }
 
 // ReportedRoom is the room of a reported message.
 type ReportedRoom struct {
-	ID      core.ID `json:"id"`
-	Name    string  `json:"name"` // empty for direct and deleted rooms
-	Title   string  `json:"title,omitempty"`
-	Private bool    `json:"private"`
-	Direct  bool    `json:"direct"`
+	ID      engine.ID `json:"id"`
+	Name    string    `json:"name"` // empty for direct and deleted rooms
+	Title   string    `json:"title,omitempty"`
+	Private bool      `json:"private"`
+	Direct  bool      `json:"direct"`
 }
 
 // ReportedMessage is a message with its open reports, newest first.
 type ReportedMessage struct {
-	Message core.Message `json:"message"`
-	Room    ReportedRoom `json:"room"`
-	Reports []Report     `json:"reports"`
+	Message engine.Message `json:"message"`
+	Room    ReportedRoom   `json:"room"`
+	Reports []Report       `json:"reports"`
 }
 
 // ReportList is all messages with open reports that the caller may handle: administrators all, and
 // moderators those of their rooms.
 type ReportList struct {
 	Items []ReportedMessage `json:"items"`
-	Users []core.User       `json:"users"` // the authors and the reporters
+	Users []engine.User     `json:"users"` // the authors and the reporters
 	// Next is the cursor of the next page, to pass as after; absent at the end, and without limit and after.
 	Next string `json:"next,omitempty"`
 }
@@ -229,48 +229,48 @@ func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList
 	for _, item := range l.Items {
 		slices.SortStableFunc(item.Reports, func(a, b Report) int { return cmp.Compare(b.At, a.At) })
 	}
-	if l.Items, err = feature.Cut(c, l.Items, func(m ReportedMessage) (core.Time, core.ID) { return m.Reports[0].At, m.Message.ID }); err != nil {
+	if l.Items, err = feature.Cut(c, l.Items, func(m ReportedMessage) (engine.Time, engine.ID) { return m.Reports[0].At, m.Message.ID }); err != nil {
 		return l, err
 	}
 	l.Next = c.Next
-	var users []core.ID
+	var users []engine.ID
 	for _, item := range l.Items {
 		for _, r := range item.Reports {
 			users = append(users, item.Message.User, r.By)
 		}
 	}
-	slices.SortFunc(users, core.ID.Compare)
-	l.Users, err = people.KnownUsers(c.Engine, core.TheOperator, slices.Compact(users))
+	slices.SortFunc(users, engine.ID.Compare)
+	l.Users, err = people.KnownUsers(c.Engine, engine.TheOperator, slices.Compact(users))
 	return l, err
 }
 
 // reported returns one report with its message, if it is open and the caller may handle it.
 func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage, err error) {
 	store := c.Engine.Store()
-	var room core.Room
+	var room engine.Room
 	if admin {
 		room, err = store.Room(ref.Room)
-		room.ID, err = ref.Room, core.IgnoreNotFound(err) // a report may outlast it
+		room.ID, err = ref.Room, engine.IgnoreNotFound(err) // a report may outlast it
 	} else {
-		room, err = c.Engine.Authorize(c.Who, ref.Room, core.RightDelete)
+		room, err = c.Engine.Authorize(c.Who, ref.Room, engine.RightDelete)
 	}
 	if err != nil {
 		return item, err
 	}
 	record, open, err := ref.load(store)
 	if err != nil || !open {
-		return item, cmp.Or(err, error(core.ErrNotFound))
+		return item, cmp.Or(err, error(engine.ErrNotFound))
 	}
-	item.Message, err = messageadmin.AdminMessage(c.Engine, core.TheOperator, ref.Message)
-	if errors.Is(err, core.ErrNotFound) && admin && !record.Author.IsZero() {
-		item.Message, err = core.Message{ID: ref.Message, Room: ref.Room, User: record.Author, At: ref.Message.Time(), Deleted: true}, nil
+	item.Message, err = messageadmin.AdminMessage(c.Engine, engine.TheOperator, ref.Message)
+	if errors.Is(err, engine.ErrNotFound) && admin && !record.Author.IsZero() {
+		item.Message, err = engine.Message{ID: ref.Message, Room: ref.Room, User: record.Author, At: ref.Message.Time(), Deleted: true}, nil
 	}
 	expired, failed := record.quoteExpired(c.Engine)
 	if err := cmp.Or(err, failed); err != nil {
 		return item, err
 	}
 	if item.Message.User == c.Who.User && !admin { // a moderator does not learn who has reported them
-		return item, core.ErrForbidden
+		return item, engine.ErrForbidden
 	}
 	if expired || feature.Clip(item.Message.Body, maxQuote) == record.Body {
 		record.Body = ""
@@ -283,9 +283,9 @@ func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage,
 
 // ReportedFile returns a file of a message that the caller may see in an open report, by its place. That
 // is how administrators open one of a private or direct room.
-func ReportedFile(e *core.Engine, who *core.Identity, message core.ID, place int) (core.Attachment, error) {
+func ReportedFile(e *engine.Engine, who *engine.Identity, message engine.ID, place int) (engine.Attachment, error) {
 	if e.Administers(who) != nil {
-		return core.Attachment{}, core.ErrNotFound
+		return engine.Attachment{}, engine.ErrNotFound
 	}
 	index, err := allReports(e.Store())
 	for _, r := range index {
@@ -294,18 +294,18 @@ func ReportedFile(e *core.Engine, who *core.Identity, message core.ID, place int
 		}
 		item, err := reported(&feature.Call{Engine: e, Who: who}, r, true)
 		if err != nil && !denied(err) {
-			return core.Attachment{}, err
+			return engine.Attachment{}, err
 		}
 		if err == nil && place >= 0 && place < len(item.Message.Files) {
 			return item.Message.Files[place], nil
 		}
 	}
-	return core.Attachment{}, cmp.Or(err, error(core.ErrNotFound))
+	return engine.Attachment{}, cmp.Or(err, error(engine.ErrNotFound))
 }
 
 // Rows implements feature.Table.
 func (l *ReportList) Rows() [][]string {
-	names := map[core.ID]string{}
+	names := map[engine.ID]string{}
 	for _, u := range l.Users {
 		names[u.ID] = u.Username
 	}

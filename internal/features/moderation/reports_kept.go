@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -22,7 +22,7 @@ import (
 // quoteLifetime is how long a report keeps text that its author has deleted or replaced.
 const quoteLifetime = 30 * 24 * time.Hour
 
-var keptReports = core.RecordType[keptReport]{
+var keptReports = engine.RecordType[keptReport]{
 	Name: "server.kept-report", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser, lifecycle.WeakMessage}, NoCopy: true,
 	Refs:     lifecycle.Refs{"room": lifecycle.WeakRoom, "message": lifecycle.WeakMessage, "by": lifecycle.WeakUser, "author": lifecycle.WeakUser},
 	Personal: true, Withheld: []string{"body", "author"},
@@ -31,42 +31,42 @@ var keptReports = core.RecordType[keptReport]{
 type keptReport struct {
 	reportRef
 	reportRecord
-	Author core.ID `json:"author"` // zero unless it is from keptReports
+	Author engine.ID `json:"author"` // zero unless it is from keptReports
 }
 
 func (r reportRef) keptKey() string { return r.By.String() + "/" + r.Message.String() }
 
 // keepReports is the feature's feature.WithdrawalHook.
-func keepReports(b *core.Batch, author core.ID, of core.MessageRef) error {
+func keepReports(b *engine.Batch, author engine.ID, of engine.MessageRef) error {
 	if !of.Room.IsZero() { // most deletions end here
 		inRoom, err := b.Tx.Records(of.Room, reports.Name)
-		if !slices.ContainsFunc(inRoom, func(r core.RecordSet) bool { return of.Message.IsZero() || r.Message == of.Message }) {
+		if !slices.ContainsFunc(inRoom, func(r engine.RecordSet) bool { return of.Message.IsZero() || r.Message == of.Message }) {
 			return err
 		}
 	}
-	index, err := reportIndex.List(b.Tx, core.OfServer)
+	index, err := reportIndex.List(b.Tx, engine.OfServer)
 	for i := 0; err == nil && i < len(index); i++ {
 		if ref := index[i].Value; cmp.Or(of.Room, ref.Room) == ref.Room && cmp.Or(of.Message, ref.Message) == ref.Message {
-			err = core.IgnoreNotFound(ref.keep(b, author))
+			err = engine.IgnoreNotFound(ref.keep(b, author))
 		}
 	}
 	return err
 }
 
-func (r reportRef) keep(b *core.Batch, author core.ID) error {
+func (r reportRef) keep(b *engine.Batch, author engine.ID) error {
 	record, found, err1 := reports.Get(b.Tx, r.owner(), r.By.String())
-	m, err2 := b.Tx.Message(r.Room, r.Message, core.ID{})
+	m, err2 := b.Tx.Message(r.Room, r.Message, engine.ID{})
 	if err := cmp.Or(err1, err2); err != nil || !found || m.User != author {
 		return err
 	}
-	return cmp.Or(keptReports.SetIn(b, core.OfServer, r.keptKey(), keptReport{r, record, author}),
-		reports.RemoveIn(b, r.owner(), r.By.String()), reportIndex.RemoveIn(b, core.OfServer, r.key()))
+	return cmp.Or(keptReports.SetIn(b, engine.OfServer, r.keptKey(), keptReport{r, record, author}),
+		reports.RemoveIn(b, r.owner(), r.By.String()), reportIndex.RemoveIn(b, engine.OfServer, r.key()))
 }
 
 // allReports lists the stored reports, open or not, in order of message.
-func allReports(store core.Store) (refs []reportRef, _ error) {
-	index, err1 := reportIndex.List(store, core.OfServer)
-	kept, err2 := keptReports.List(store, core.OfServer)
+func allReports(store engine.Store) (refs []reportRef, _ error) {
+	index, err1 := reportIndex.List(store, engine.OfServer)
+	kept, err2 := keptReports.List(store, engine.OfServer)
 	for _, r := range index {
 		refs = append(refs, r.Value)
 	}
@@ -78,35 +78,35 @@ func allReports(store core.Store) (refs []reportRef, _ error) {
 }
 
 // read returns a stored report, from wherever it is.
-func (r reportRef) read(from core.Reader) (keptReport, bool, error) {
+func (r reportRef) read(from engine.Reader) (keptReport, bool, error) {
 	if record, found, err := reports.Get(from, r.owner(), r.By.String()); err != nil || found {
 		return keptReport{reportRef: r, reportRecord: record}, found, err
 	}
-	return keptReports.Get(from, core.OfServer, r.keptKey())
+	return keptReports.Get(from, engine.OfServer, r.keptKey())
 }
 
 // quoteExpired reports whether the quotation is past its own lifetime, or the retention of its room.
-func (r *keptReport) quoteExpired(e *core.Engine) (bool, error) {
+func (r *keptReport) quoteExpired(e *engine.Engine) (bool, error) {
 	before, err := e.Store().ExpiredBefore(r.Room)
 	return e.Now().Sub(r.At.Std()) >= quoteLifetime || r.Message.Compare(before) < 0, err
 }
 
 // removeOldQuotes leaves expired quotations to the next erasure. Reads hide them without it.
-func removeOldQuotes(ctx context.Context, e *core.Engine) error {
+func removeOldQuotes(ctx context.Context, e *engine.Engine) error {
 	refs, err := allReports(e.Store())
 	for i := 0; err == nil && i < len(refs); i++ {
-		err = core.IgnoreNotFound(refs[i].removeOldQuote(ctx, e))
+		err = engine.IgnoreNotFound(refs[i].removeOldQuote(ctx, e))
 	}
 	return err
 }
 
-func (r reportRef) removeOldQuote(ctx context.Context, e *core.Engine) error {
+func (r reportRef) removeOldQuote(ctx context.Context, e *engine.Engine) error {
 	old, _, err1 := r.read(e.Store())
 	expired, err2 := old.quoteExpired(e)
 	if err := cmp.Or(err1, err2); err != nil || old.Body == "" || !expired {
 		return err
 	}
-	_, err := e.Update(ctx, func(u *core.Update) error {
+	_, err := e.Update(ctx, func(u *engine.Update) error {
 		now, _, err := r.read(u)
 		if err != nil || now != old {
 			return err
@@ -114,7 +114,7 @@ func (r reportRef) removeOldQuote(ctx context.Context, e *core.Engine) error {
 		if now.Body, now.Trimmed = "", true; now.Author.IsZero() {
 			return reports.Set(u, r.owner(), r.By.String(), now.reportRecord)
 		}
-		return keptReports.Set(u, core.OfServer, r.keptKey(), now)
+		return keptReports.Set(u, engine.OfServer, r.keptKey(), now)
 	})
 	return err
 }

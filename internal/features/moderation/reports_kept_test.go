@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/bans"
@@ -14,13 +14,13 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
-func (s *server) done(_ core.Receipt, err error) {
+func (s *server) done(_ engine.Receipt, err error) {
 	s.t.Helper()
 	s.must(err)
 }
 
 // reportedPost returns a new message that bob has reported, with the longest reason.
-func (s *server) reportedPost(author *core.Identity) core.Message {
+func (s *server) reportedPost(author *engine.Identity) engine.Message {
 	feature.WatchWithdrawals(s.Engine, Feature)
 	references.Declare(s.Engine, Feature.Records)
 	m := s.AddPost(author, s.room, strings.Repeat("<", maxQuote))
@@ -31,13 +31,13 @@ func (s *server) reportedPost(author *core.Identity) core.Message {
 
 func TestReportStaysUntilItIsHandled(t *testing.T) {
 	ctx := t.Context()
-	for name, act := range map[string]func(*server, core.Message){
-		"the author deletes the message": func(s *server, m core.Message) { s.done(s.Delete(ctx, s.ann, m.Room, m.ID)) },
-		"the author deletes the room": func(s *server, m core.Message) {
+	for name, act := range map[string]func(*server, engine.Message){
+		"the author deletes the message": func(s *server, m engine.Message) { s.done(s.Delete(ctx, s.ann, m.Room, m.ID)) },
+		"the author deletes the room": func(s *server, m engine.Message) {
 			s.reportedPost(s.mallory) // which the owner may handle in this way
 			s.done(rooms.DeleteRoom(ctx, s.Engine, s.ann, m.Room))
 		},
-		"the reporter is deleted": func(s *server, _ core.Message) { s.done(accounts.DeleteAccount(ctx, s.Engine, s.admin, s.bob.User)) },
+		"the reporter is deleted": func(s *server, _ engine.Message) { s.done(accounts.DeleteAccount(ctx, s.Engine, s.admin, s.bob.User)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newServer(t)
@@ -48,7 +48,7 @@ func TestReportStaysUntilItIsHandled(t *testing.T) {
 			if len(got) != 1 || got[0].Message.User != m.User || got[0].Message.Body+got[0].Reports[0].Body != m.Body || got[0].Reports[0].By != s.bob.User {
 				t.Fatalf("the administrator sees %+v", got)
 			}
-			for _, who := range []*core.Identity{s.ann, s.mallory} {
+			for _, who := range []*engine.Identity{s.ann, s.mallory} {
 				if _, err := dismiss(ctx, s.call(who, m), feature.None{}); err == nil || len(s.reports(who)) > 0 {
 					t.Errorf("the author or a member dismisses it (%v), or sees %+v", err, s.reports(who))
 				}
@@ -79,7 +79,7 @@ func TestBanClosesReportsOfADeletedAccount(t *testing.T) {
 	s := newServer(t)
 	s.reportedPost(s.ann)
 	s.done(accounts.DeleteAccount(t.Context(), s.Engine, s.admin, s.bob.User))
-	s.done(bans.Ban(t.Context(), s.Engine, s.admin, core.Ban{User: s.bob.User}))
+	s.done(bans.Ban(t.Context(), s.Engine, s.admin, engine.Ban{User: s.bob.User}))
 	if got := s.reports(s.admin); len(got) > 0 {
 		t.Errorf("open: %+v", got)
 	}
@@ -88,9 +88,9 @@ func TestBanClosesReportsOfADeletedAccount(t *testing.T) {
 func TestPurgeRemovesReports(t *testing.T) {
 	s := newServer(t)
 	s.reportedPost(s.ann)
-	_, err := banAndPurge(t.Context(), s.call(s.admin, core.Message{}), BanAndPurge{User: "bob"})
+	_, err := banAndPurge(t.Context(), s.call(s.admin, engine.Message{}), BanAndPurge{User: "bob"})
 	s.must(err)
-	s.done(bans.Unban(t.Context(), s.Engine, s.admin, core.Ban{User: s.bob.User}))
+	s.done(bans.Unban(t.Context(), s.Engine, s.admin, engine.Ban{User: s.bob.User}))
 	if got := s.reports(s.admin); len(got) > 0 {
 		t.Errorf("lifting the ban has restored %+v", got)
 	}
@@ -106,9 +106,9 @@ func TestQuotationsExpire(t *testing.T) {
 		for i, wait := range []time.Duration{quoteLifetime - time.Hour, time.Hour} {
 			s.Stop()
 			time.Sleep(wait)
-			s.Start(core.Config{})
-			list := s.reports(core.TheOperator)
-			if s.must(removeOldQuotes(t.Context(), s.Engine)); len(s.reports(core.TheOperator)) != 2 {
+			s.Start(engine.Config{})
+			list := s.reports(engine.TheOperator)
+			if s.must(removeOldQuotes(t.Context(), s.Engine)); len(s.reports(engine.TheOperator)) != 2 {
 				t.Fatalf("round %d: a report is gone", i)
 			}
 			for _, item := range list {

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -22,7 +22,7 @@ const (
 
 var (
 	// banReasons belong to the banned user, by room, so that they are erased with the account.
-	banReasons = core.RecordType[string]{Name: "user.ban_reason", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}}
+	banReasons = engine.RecordType[string]{Name: "user.ban_reason", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}}
 )
 
 // RulesChange lists the rules of a room to change.
@@ -53,7 +53,7 @@ func (r *Rules) Fields(string) []string {
 }
 
 func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, error) {
-	if err := authorize(c, core.RightChange); err != nil {
+	if err := authorize(c, engine.RightChange); err != nil {
 		return Rules{}, err
 	}
 	if in.SlowMode != nil && (*in.SlowMode < 0 || *in.SlowMode > maxSlowMode) {
@@ -61,18 +61,18 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	}
 	rules := map[string]int{}
 	if in.SlowMode != nil {
-		rules[core.RuleSlowMode] = *in.SlowMode
+		rules[engine.RuleSlowMode] = *in.SlowMode
 	}
 	if in.Announcement != nil {
-		rules[core.RuleAnnouncement] = map[bool]int{true: 1}[*in.Announcement]
+		rules[engine.RuleAnnouncement] = map[bool]int{true: 1}[*in.Announcement]
 	}
 	if in.MembersManage != nil {
 		rules[rooms.RuleMembersManage] = map[bool]int{true: 1}[*in.MembersManage]
 	}
-	if rules[core.RuleSlowMode]+rules[core.RuleAnnouncement] > 0 {
-		rules[core.RuleAny] = 1
+	if rules[engine.RuleSlowMode]+rules[engine.RuleAnnouncement] > 0 {
+		rules[engine.RuleAny] = 1
 	}
-	err := c.Update(ctx, func(u *core.Update) (err error) {
+	err := c.Update(ctx, func(u *engine.Update) (err error) {
 		for _, key := range slices.Sorted(maps.Keys(rules)) { // RuleAny is first
 			err = errors.Join(err, setRule(u, c.Room, key, rules[key]))
 		}
@@ -86,11 +86,11 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	return Rules{room.Announcement, room.SlowMode, manage}, cmp.Or(err, err2)
 }
 
-func setRule(u *core.Update, room core.ID, key string, value int) error {
-	if old, _, err := core.RoomRules.Get(u, core.RecordOwner{Room: room}, key); err != nil || old == value {
+func setRule(u *engine.Update, room engine.ID, key string, value int) error {
+	if old, _, err := engine.RoomRules.Get(u, engine.RecordOwner{Room: room}, key); err != nil || old == value {
 		return err
 	}
-	return core.RoomRules.Set(u, core.RecordOwner{Room: room}, key, value)
+	return engine.RoomRules.Set(u, engine.RecordOwner{Room: room}, key, value)
 }
 
 // NewRoomBan is a ban from a room. A second ban of a user replaces its reason.
@@ -102,7 +102,7 @@ type NewRoomBan struct {
 }
 
 func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None, err error) {
-	if err := authorize(c, core.RightRemove); err != nil {
+	if err := authorize(c, engine.RightRemove); err != nil {
 		return none, err
 	}
 	reason, err := cleanReason(in.Reason)
@@ -115,29 +115,29 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 	}
 	role, err := c.Engine.Store().Role(c.Room, user.ID)
 	if user.ID == c.Who.User {
-		err = &core.Error{Code: core.CodeConflict, Message: "you cannot ban yourself: leave the room instead"}
-	} else if err == nil && (role > core.RoleMember || user.Admin()) {
-		err = authorize(c, core.RightPromote)
+		err = &engine.Error{Code: engine.CodeConflict, Message: "you cannot ban yourself: leave the room instead"}
+	} else if err == nil && (role > engine.RoleMember || user.Admin()) {
+		err = authorize(c, engine.RightPromote)
 	}
 	if err != nil {
 		return none, err
 	}
-	job, room := purgeJob{User: user.ID, Room: c.Room, By: c.Who.User}, core.RecordOwner{Room: c.Room}
+	job, room := purgeJob{User: user.ID, Room: c.Room, By: c.Who.User}, engine.RecordOwner{Room: c.Room}
 	if in.DeleteMessages {
 		if err := job.admit(c); err != nil {
 			return none, err
 		}
 	}
-	err = c.Update(ctx, func(u *core.Update) error {
+	err = c.Update(ctx, func(u *engine.Update) error {
 		at := u.Now()
-		_, banned, err1 := core.RoomBans.Get(u, room, user.ID.String())
+		_, banned, err1 := engine.RoomBans.Get(u, room, user.ID.String())
 		changed, err2 := setReason(u, c.Room, user.ID, reason)
 		err := cmp.Or(err1, err2)
 		if err == nil {
-			err = setRule(u, c.Room, core.RuleAny, 1)
+			err = setRule(u, c.Room, engine.RuleAny, 1)
 		}
 		if err == nil && (!banned || changed || in.DeleteMessages) {
-			err = core.RoomBans.Set(u, room, user.ID.String(), core.RoomBanRecord{By: c.Who.User, At: at})
+			err = engine.RoomBans.Set(u, room, user.ID.String(), engine.RoomBanRecord{By: c.Who.User, At: at})
 		}
 		if err == nil && in.DeleteMessages {
 			err = job.store(u, at)
@@ -147,8 +147,8 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 		}
 		return u.RemoveMember(c.Room, user.ID, c.Who.User)
 	})
-	if errors.Is(err, core.ErrRecordLimit) {
-		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("a room may have %d bans: lift one first, or make the room private", core.RoomBans.Limit)}
+	if errors.Is(err, engine.ErrRecordLimit) {
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("a room may have %d bans: lift one first, or make the room private", engine.RoomBans.Limit)}
 	}
 	if err == nil && in.DeleteMessages {
 		purgeNow(ctx, c, job.key())
@@ -157,8 +157,8 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 }
 
 // setReason stores the reason of a ban, or removes it if it is empty.
-func setReason(u *core.Update, room, user core.ID, reason string) (changed bool, err error) {
-	owner := core.RecordOwner{User: user}
+func setReason(u *engine.Update, room, user engine.ID, reason string) (changed bool, err error) {
+	owner := engine.RecordOwner{User: user}
 	old, _, err := banReasons.Get(u, owner, room.String())
 	switch {
 	case err != nil || old == reason:
@@ -166,7 +166,7 @@ func setReason(u *core.Update, room, user core.ID, reason string) (changed bool,
 	case reason == "":
 		return true, banReasons.Remove(u, owner, room.String())
 	}
-	if err = banReasons.Set(u, owner, room.String(), reason); errors.Is(err, core.ErrNotFound) {
+	if err = banReasons.Set(u, owner, room.String(), reason); errors.Is(err, engine.ErrNotFound) {
 		return false, nil // the account is deleted
 	}
 	return true, err
@@ -178,34 +178,34 @@ type RoomUnban struct {
 }
 
 func unban(ctx context.Context, c *feature.Call, in RoomUnban) (feature.None, error) {
-	return liftBan(ctx, c, func() (core.User, error) { return findUser(c, in.User) })
+	return liftBan(ctx, c, func() (engine.User, error) { return findUser(c, in.User) })
 }
 
 func removeBan(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return liftBan(ctx, c, func() (core.User, error) { return c.Engine.FindInvitee(c.Who, c.Path["user"]) })
+	return liftBan(ctx, c, func() (engine.User, error) { return c.Engine.FindInvitee(c.Who, c.Path["user"]) })
 }
 
-func liftBan(ctx context.Context, c *feature.Call, find func() (core.User, error)) (none feature.None, err error) {
-	if err := authorize(c, core.RightRemove); err != nil {
+func liftBan(ctx context.Context, c *feature.Call, find func() (engine.User, error)) (none feature.None, err error) {
+	if err := authorize(c, engine.RightRemove); err != nil {
 		return none, err
 	}
 	user, err := find()
 	if err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		job := purgeJob{User: user.ID, Room: c.Room}
 		_, err := setReason(u, c.Room, user.ID, "")
-		return errors.Join(err, core.RoomBans.Remove(u, core.RecordOwner{Room: c.Room}, user.ID.String()), purgeJobs.Remove(u, core.RecordOwner{}, job.key()))
+		return errors.Join(err, engine.RoomBans.Remove(u, engine.RecordOwner{Room: c.Room}, user.ID.String()), purgeJobs.Remove(u, engine.RecordOwner{}, job.key()))
 	})
 }
 
 // RoomBan keeps a user out of a room. They can still read a public one.
 type RoomBan struct {
-	User   core.User `json:"user"`
-	Reason string    `json:"reason,omitempty"`
-	By     core.ID   `json:"by,omitzero"` // absent for the operator
-	At     core.Time `json:"at"`
+	User   engine.User `json:"user"`
+	Reason string      `json:"reason,omitempty"`
+	By     engine.ID   `json:"by,omitzero"` // absent for the operator
+	At     engine.Time `json:"at"`
 }
 
 // RoomBanList is all bans from a room, newest first.
@@ -215,19 +215,19 @@ type RoomBanList struct {
 
 func listBans(_ context.Context, c *feature.Call, _ feature.None) (RoomBanList, error) {
 	l, store := RoomBanList{Items: []RoomBan{}}, c.Engine.Store()
-	if err := authorize(c, core.RightRemove); err != nil {
+	if err := authorize(c, engine.RightRemove); err != nil {
 		return l, err
 	}
-	records, err := core.RoomBans.List(store, core.RecordOwner{Room: c.Room})
+	records, err := engine.RoomBans.List(store, engine.RecordOwner{Room: c.Room})
 	for _, r := range records {
-		id, _ := core.ParseID(r.Key)
-		reason, _, err := banReasons.Get(store, core.RecordOwner{User: id}, c.Room.String())
+		id, _ := engine.ParseID(r.Key)
+		reason, _, err := banReasons.Get(store, engine.RecordOwner{User: id}, c.Room.String())
 		if err != nil {
 			return l, err
 		}
 		if u, err := store.User(id); err == nil {
 			l.Items = append(l.Items, RoomBan{u, reason, r.Value.By, r.Value.At})
-		} else if !errors.Is(err, core.ErrNotFound) {
+		} else if !errors.Is(err, engine.ErrNotFound) {
 			return l, err
 		}
 	}

@@ -1,7 +1,7 @@
 package notify
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
 
@@ -10,16 +10,16 @@ const badgeRooms = 500
 
 // Badge returns the number for the app's icon of a user who is being notified: their unread mentions and
 // direct messages, and at least 1. The page replaces it with its own count when it opens.
-func (r *Rule) Badge(user core.ID) (n int, err error) {
+func (r *Rule) Badge(user engine.ID) (n int, err error) {
 	store := r.engine.Store()
-	joined, err := store.RoomsOf(user, core.ID{}, badgeRooms)
+	joined, err := store.RoomsOf(user, engine.ID{}, badgeRooms)
 	if len(joined) == badgeRooms { // archived rooms must not take the places of open ones
-		if open, failed := store.OpenRoomsOf(user, core.ID{}, badgeRooms); failed == nil {
+		if open, failed := store.OpenRoomsOf(user, engine.ID{}, badgeRooms); failed == nil {
 			joined = open
 		}
 	}
 	for _, m := range joined {
-		var view core.RoomView
+		var view engine.RoomView
 		var muted bool
 		room, err := store.Room(m.Room)
 		if err == nil {
@@ -32,7 +32,7 @@ func (r *Rule) Badge(user core.ID) (n int, err error) {
 			muted, _, err = mutes.Get(store, ofUser(user), m.Room.String())
 		}
 		switch {
-		case core.IgnoreNotFound(err) != nil:
+		case engine.IgnoreNotFound(err) != nil:
 			return 0, err
 		case room.Direct && !muted:
 			n += view.Unread

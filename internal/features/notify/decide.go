@@ -3,7 +3,7 @@ package notify
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
@@ -20,7 +20,7 @@ const (
 )
 
 // Decide returns why a message is owed to a user now, if it is. Whether it is postponed is another question.
-func (r *Rule) Decide(s *Subject, user core.ID) (Reason, error) {
+func (r *Rule) Decide(s *Subject, user engine.ID) (Reason, error) {
 	cancelled, err := r.isCancelled(s, user)
 	if err != nil || cancelled {
 		return "", err
@@ -56,7 +56,7 @@ func (r *Rule) Decide(s *Subject, user core.ID) (Reason, error) {
 }
 
 // isCancelled reports whether a pause covers a message, or a program has reported activity since.
-func (r *Rule) isCancelled(s *Subject, user core.ID) (bool, error) {
+func (r *Rule) isCancelled(s *Subject, user engine.ID) (bool, error) {
 	until, _, err := pauses.Get(r.engine.Store(), ofUser(user), "")
 	if err != nil {
 		return false, err
@@ -72,8 +72,8 @@ func (r *Rule) isCancelled(s *Subject, user core.ID) (bool, error) {
 }
 
 // isAside reports whether an earlier client has marked a reply for its thread.
-func isAside(m *core.Message) bool {
-	return (&core.Posted{ReplyTo: m.ReplyTo, Data: string(m.Data)}).Aside()
+func isAside(m *engine.Message) bool {
+	return (&engine.Posted{ReplyTo: m.ReplyTo, Data: string(m.Data)}).Aside()
 }
 
 // wish is what a user wants of a room now. In their quiet hours the level is "nothing".
@@ -82,7 +82,7 @@ type wish struct {
 	muted bool
 }
 
-func wishOf(e *core.Engine, user core.ID, room core.Room) (wish, error) {
+func wishOf(e *engine.Engine, user engine.ID, room engine.Room) (wish, error) {
 	store, owner, key := e.Store(), ofUser(user), room.ID.String()
 	all, _, err := settings.Get(store, owner, "")
 	if err != nil {
@@ -114,7 +114,7 @@ func wishOf(e *core.Engine, user core.ID, room core.Room) (wish, error) {
 
 // MayRing reports whether a call in a direct room may disturb a user now. It does not if they block the
 // caller, have paused notifications, have silenced the room, or have quiet hours.
-func MayRing(e *core.Engine, user, caller core.ID, room core.Room) (bool, error) {
+func MayRing(e *engine.Engine, user, caller engine.ID, room engine.Room) (bool, error) {
 	blocked, err := e.BlocksOf(user)
 	if err != nil || blocked.Has(caller) {
 		return false, err
@@ -131,7 +131,7 @@ func MayRing(e *core.Engine, user, caller core.ID, room core.Room) (bool, error)
 }
 
 // SilencedBy lists the settings that silence a user now: pause, quiet_hours and level.
-func SilencedBy(e *core.Engine, user core.ID) ([]string, error) {
+func SilencedBy(e *engine.Engine, user engine.ID) ([]string, error) {
 	until, _, err := pauses.Get(e.Store(), ofUser(user), "")
 	if err != nil {
 		return nil, err

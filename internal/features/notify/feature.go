@@ -1,7 +1,7 @@
 package notify
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -44,11 +44,11 @@ var Feature = feature.Feature{
 		Handler: feature.Handle(reportActive),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(core.Prompt, pauseNoticeType, "The user has paused or resumed their notifications, on any device", pauses, pauseNotice),
-		feature.Notify(core.Prompt, settingsNoticeType, "The user has changed their notification settings, on any device", settings, settingsNotice),
-		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, levels, levelField.notice),
-		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
-		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
-		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, favorites, favoriteField.notice),
+		feature.Notify(engine.Prompt, pauseNoticeType, "The user has paused or resumed their notifications, on any device", pauses, pauseNotice),
+		feature.Notify(engine.Prompt, settingsNoticeType, "The user has changed their notification settings, on any device", settings, settingsNotice),
+		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, levels, levelField.notice),
+		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
+		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
+		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, favorites, favoriteField.notice),
 	},
 }

@@ -3,17 +3,17 @@ package notify
 import (
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // A listener is a user who has ever chosen the level "all": for a room, which then owns the record, or
 // as their default, and then the server does. The key is the user's ID. The rule reads the present
 // level, so the records stay. Removing one could overtake a change on another node.
-var listeners = core.RecordType[bool]{Name: "notify.listener", Owner: lifecycle.Server | lifecycle.Room, Key: lifecycle.Key{lifecycle.User}}
+var listeners = engine.RecordType[bool]{Name: "notify.listener", Owner: lifecycle.Server | lifecycle.Room, Key: lifecycle.Key{lifecycle.User}}
 
-func addListener(u *core.Update, room, user core.ID) error {
-	owner := core.RecordOwner{Room: room}
+func addListener(u *engine.Update, room, user engine.ID) error {
+	owner := engine.RecordOwner{Room: room}
 	if _, found, err := listeners.Get(u, owner, user.String()); err != nil || found {
 		return err
 	}
@@ -24,15 +24,15 @@ const maxCachedRooms = 1 << 16
 
 // listenerCache spares each post two scans of the store.
 type listenerCache struct {
-	store   core.Store
+	store   engine.Store
 	changed <-chan struct{}
 
 	mu    sync.Mutex
-	rooms map[core.ID][]core.ID
+	rooms map[engine.ID][]engine.ID
 }
 
 // of returns the listeners of a room or, for the zero ID, of the server. The result is shared.
-func (c *listenerCache) of(room core.ID) ([]core.ID, error) {
+func (c *listenerCache) of(room engine.ID) ([]engine.ID, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	select {
@@ -44,12 +44,12 @@ func (c *listenerCache) of(room core.ID) ([]core.ID, error) {
 	if cached {
 		return users, nil
 	}
-	list, err := listeners.List(c.store, core.RecordOwner{Room: room})
+	list, err := listeners.List(c.store, engine.RecordOwner{Room: room})
 	if err != nil {
 		return nil, err
 	}
 	for _, r := range list {
-		if user, err := core.ParseID(r.Key); err == nil {
+		if user, err := engine.ParseID(r.Key); err == nil {
 			users = append(users, user)
 		}
 	}

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // pauses is not part of the settings, which released clients replace as a whole.
-var pauses = core.RecordType[core.Time]{Name: "notify.pause", Owner: lifecycle.User, Personal: true}
+var pauses = engine.RecordType[engine.Time]{Name: "notify.pause", Owner: lifecycle.User, Personal: true}
 
 const (
 	maxPause        = 7 * 24 * 60 * 60 // seconds
@@ -25,16 +25,16 @@ type NewPause struct {
 
 // Pause is the user's last pause of notifications.
 type Pause struct {
-	Until core.Time `json:"until,omitzero"` // may be past; absent if there was none, or the user has ended it
+	Until engine.Time `json:"until,omitzero"` // may be past; absent if there was none, or the user has ended it
 }
 
 // PauseChanged has the user's new pause.
 type PauseChanged struct {
-	Type  string    `json:"type"` // pause_changed
-	Until core.Time `json:"until,omitzero"`
+	Type  string      `json:"type"` // pause_changed
+	Until engine.Time `json:"until,omitzero"`
 }
 
-func pauseNotice(r core.Record[core.Time], _ bool) *PauseChanged {
+func pauseNotice(r engine.Record[engine.Time], _ bool) *PauseChanged {
 	return &PauseChanged{pauseNoticeType, r.Value}
 }
 
@@ -48,8 +48,8 @@ func setPause(ctx context.Context, c *feature.Call, in NewPause) (p Pause, err e
 		return p, feature.Invalid("duration_s", "malformed", fmt.Sprintf("a pause can be 0 to %d seconds, which is a week", maxPause))
 	}
 	if in.Seconds == 0 {
-		return p, c.Update(ctx, func(u *core.Update) error { return pauses.Remove(u, ofUser(c.Who.User), "") })
+		return p, c.Update(ctx, func(u *engine.Update) error { return pauses.Remove(u, ofUser(c.Who.User), "") })
 	}
-	p.Until = core.Time(c.Engine.Now().Add(time.Duration(in.Seconds) * time.Second).UnixMilli())
-	return p, c.Update(ctx, func(u *core.Update) error { return pauses.Set(u, ofUser(c.Who.User), "", p.Until) })
+	p.Until = engine.Time(c.Engine.Now().Add(time.Duration(in.Seconds) * time.Second).UnixMilli())
+	return p, c.Update(ctx, func(u *engine.Update) error { return pauses.Set(u, ofUser(c.Who.User), "", p.Until) })
 }

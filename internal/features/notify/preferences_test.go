@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
@@ -18,7 +18,7 @@ func TestPreferences(t *testing.T) {
 		hall, other := s.room("hall", 2), s.room("other", 2)
 		expect := func(user int, want ...RoomPreferences) {
 			t.Helper()
-			got, err := preferences(bg, s.call(user, core.ID{}), feature.None{})
+			got, err := preferences(bg, s.call(user, engine.ID{}), feature.None{})
 			if err != nil || !reflect.DeepEqual(got.Rooms, append([]RoomPreferences{}, want...)) {
 				t.Fatalf("%+v, %v; want %+v", got.Rooms, err, want)
 			}
@@ -37,7 +37,7 @@ func TestPreferences(t *testing.T) {
 				t.Errorf("%+v is accepted", in)
 			}
 		}
-		if _, err := changeRoom(bg, s.call(2, hall), RoomPreferencesChange{Level: new(levelAll)}); !errors.Is(err, core.ErrForbidden) {
+		if _, err := changeRoom(bg, s.call(2, hall), RoomPreferencesChange{Level: new(levelAll)}); !errors.Is(err, engine.ErrForbidden) {
 			t.Errorf("a user who is no member: %v", err)
 		}
 		if !s.Position().Equal(before) {
@@ -96,7 +96,7 @@ func TestPreferencesAmongFormerRooms(t *testing.T) {
 			}
 		}
 		slices.SortFunc(want, func(a, b RoomPreferences) int { return a.Room.Compare(b.Room) })
-		if got, err := preferences(bg, s.call(1, core.ID{}), feature.None{}); err != nil || !reflect.DeepEqual(got.Rooms, want) {
+		if got, err := preferences(bg, s.call(1, engine.ID{}), feature.None{}); err != nil || !reflect.DeepEqual(got.Rooms, want) {
 			t.Errorf("%+v, %v; want %+v", got.Rooms, err, want)
 		}
 	})

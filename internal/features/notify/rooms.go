@@ -6,27 +6,27 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // A user's records about a room. The key is the room's ID, and a default value has no record.
 var (
-	levels    = core.RecordType[string]{Name: "notify.level", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
-	mutes     = core.RecordType[bool]{Name: "notify.muted", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
-	unreads   = core.RoomMarks
-	favorites = core.RecordType[bool]{Name: "notify.favorite", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
+	levels    = engine.RecordType[string]{Name: "notify.level", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
+	mutes     = engine.RecordType[bool]{Name: "notify.muted", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
+	unreads   = engine.RoomMarks
+	favorites = engine.RecordType[bool]{Name: "notify.favorite", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
 )
 
 // RoomPreferences is a user's preferences for one room.
 type RoomPreferences struct {
-	Room  core.ID `json:"room"`
-	Level string  `json:"level,omitempty" schema:"enum=all|mentions|nothing"` // absent: by the user's settings
-	Muted bool    `json:"muted,omitempty" schema:"const=true"`                // only followed threads notify, and a badge counts only those and mentions
+	Room  engine.ID `json:"room"`
+	Level string    `json:"level,omitempty" schema:"enum=all|mentions|nothing"` // absent: by the user's settings
+	Muted bool      `json:"muted,omitempty" schema:"const=true"`                // only followed threads notify, and a badge counts only those and mentions
 	// ReadUpTo says that the user has marked what follows it as unread. Read markers only move forward.
-	ReadUpTo core.ID `json:"read_up_to,omitzero"`
-	Favorite bool    `json:"favorite,omitempty" schema:"const=true"` // the sidebar lists it first
+	ReadUpTo engine.ID `json:"read_up_to,omitzero"`
+	Favorite bool      `json:"favorite,omitempty" schema:"const=true"` // the sidebar lists it first
 }
 
 // RoomPreferencesChange changes the fields that it has.
@@ -54,21 +54,21 @@ type Preferences struct {
 // roomField is a field of RoomPreferences with its records.
 type roomField[T comparable] struct {
 	name    string
-	records core.RecordType[T]
+	records engine.RecordType[T]
 	in      func(*RoomPreferences) *T
 }
 
 var (
 	levelField    = roomField[string]{"level", levels, func(p *RoomPreferences) *string { return &p.Level }}
 	mutedField    = roomField[bool]{"muted", mutes, func(p *RoomPreferences) *bool { return &p.Muted }}
-	unreadField   = roomField[core.ID]{"read_up_to", unreads, func(p *RoomPreferences) *core.ID { return &p.ReadUpTo }}
+	unreadField   = roomField[engine.ID]{"read_up_to", unreads, func(p *RoomPreferences) *engine.ID { return &p.ReadUpTo }}
 	favoriteField = roomField[bool]{"favorite", favorites, func(p *RoomPreferences) *bool { return &p.Favorite }}
 )
 
 const roomNoticeType = "room_preferences_changed"
 
-func (f roomField[T]) notice(r core.Record[T], _ bool) *RoomPreferencesChanged {
-	room, err := core.ParseID(r.Key)
+func (f roomField[T]) notice(r engine.Record[T], _ bool) *RoomPreferencesChanged {
+	room, err := engine.ParseID(r.Key)
 	if err != nil {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (f roomField[T]) notice(r core.Record[T], _ bool) *RoomPreferencesChanged {
 }
 
 // change stores the field if value is not nil, and puts the result into p.
-func (f roomField[T]) change(u *core.Update, user core.ID, p *RoomPreferences, value *T) (err error) {
+func (f roomField[T]) change(u *engine.Update, user engine.ID, p *RoomPreferences, value *T) (err error) {
 	field, key := f.in(p), p.Room.String()
 	if *field, _, err = f.records.Get(u, ofUser(user), key); err != nil || value == nil || *value == *field {
 		return err
@@ -94,7 +94,7 @@ func (f roomField[T]) change(u *core.Update, user core.ID, p *RoomPreferences, v
 const recordsPage = 32
 
 // list returns at least the records of a user's present rooms. Those that they have left keep theirs, and may be many.
-func (f roomField[T]) list(e *core.Engine, user core.ID) (list []core.Record[T], err error) {
+func (f roomField[T]) list(e *engine.Engine, user engine.ID) (list []engine.Record[T], err error) {
 	s := e.Store()
 	if e.Requires("RecordPager") != nil {
 		return f.records.List(s, ofUser(user))
@@ -102,14 +102,14 @@ func (f roomField[T]) list(e *core.Engine, user core.ID) (list []core.Record[T],
 	for after := ""; ; {
 		page, err := s.RecordsAfter(user, f.records.Name, after, recordsPage)
 		for i := 0; err == nil && i < len(page); i++ {
-			r := core.Record[T]{Key: page[i].Key}
+			r := engine.Record[T]{Key: page[i].Key}
 			r.Value, _, err = f.records.Decode(s, &page[i])
 			list, after = append(list, r), r.Key
 		}
 		if err != nil || len(page) < recordsPage {
 			return list, err
 		}
-		last, _ := core.ParseID(after)
+		last, _ := engine.ParseID(after)
 		next, err := s.RoomsOf(user, last, 1)
 		if err != nil || len(next) == 0 {
 			return list, err
@@ -120,10 +120,10 @@ func (f roomField[T]) list(e *core.Engine, user core.ID) (list []core.Record[T],
 }
 
 // collect adds the field to the preferences of each room that has it.
-func (f roomField[T]) collect(e *core.Engine, user core.ID, rooms map[core.ID]RoomPreferences) error {
+func (f roomField[T]) collect(e *engine.Engine, user engine.ID, rooms map[engine.ID]RoomPreferences) error {
 	list, err := f.list(e, user)
 	for _, r := range list {
-		if room, err := core.ParseID(r.Key); err == nil {
+		if room, err := engine.ParseID(r.Key); err == nil {
 			p := rooms[room]
 			p.Room, *f.in(&p) = room, r.Value
 			rooms[room] = p
@@ -133,7 +133,7 @@ func (f roomField[T]) collect(e *core.Engine, user core.ID, rooms map[core.ID]Ro
 }
 
 func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferences, err error) {
-	s, user, rooms := c.Engine.Store(), c.Who.User, map[core.ID]RoomPreferences{}
+	s, user, rooms := c.Engine.Store(), c.Who.User, map[engine.ID]RoomPreferences{}
 	p.Rooms = []RoomPreferences{}
 	p.Notifications, _, err = settings.Get(s, ofUser(user), "")
 	if p.Notifications.Level == "" && c.Engine.AppMode() { // clients do not know the mode
@@ -142,31 +142,31 @@ func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferen
 	if err = errors.Join(err, levelField.collect(c.Engine, user, rooms), mutedField.collect(c.Engine, user, rooms), unreadField.collect(c.Engine, user, rooms), favoriteField.collect(c.Engine, user, rooms)); err != nil {
 		return p, err
 	}
-	for _, room := range slices.SortedFunc(maps.Keys(rooms), core.ID.Compare) {
-		var role core.Role
+	for _, room := range slices.SortedFunc(maps.Keys(rooms), engine.ID.Compare) {
+		var role engine.Role
 		if _, err = s.Room(room); err == nil {
 			role, err = s.Role(room, user)
 		}
-		if err != nil && !errors.Is(err, core.ErrNotFound) {
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return p, err
 		}
-		if role != core.RoleNone { // the others apply again if the user returns
+		if role != engine.RoleNone { // the others apply again if the user returns
 			p.Rooms = append(p.Rooms, rooms[room])
 		}
 	}
 	return p, nil
 }
 
-func personalData(ctx context.Context, e *core.Engine, user core.ID) (any, error) {
-	p, err1 := preferences(ctx, &feature.Call{Engine: e, Who: &core.Identity{User: user}}, feature.None{})
+func personalData(ctx context.Context, e *engine.Engine, user engine.ID) (any, error) {
+	p, err1 := preferences(ctx, &feature.Call{Engine: e, Who: &engine.Identity{User: user}}, feature.None{})
 	until, _, err2 := pauses.Get(e.Store(), ofUser(user), "")
 	return struct {
 		Preferences
-		PausedUntil core.Time `json:"paused_until,omitzero"`
+		PausedUntil engine.Time `json:"paused_until,omitzero"`
 	}{p, until}, errors.Join(err1, err2)
 }
 
-var errNoMember = &core.Error{Code: core.CodeForbidden, Message: "only members have preferences for a room: join it first"}
+var errNoMember = &engine.Error{Code: engine.CodeForbidden, Message: "only members have preferences for a room: join it first"}
 
 func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) (RoomPreferences, error) {
 	p, user := RoomPreferences{Room: c.Room}, c.Who.User
@@ -174,9 +174,9 @@ func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) 
 	if err != nil {
 		return p, err
 	}
-	err = c.Update(ctx, func(u *core.Update) error {
+	err = c.Update(ctx, func(u *engine.Update) error {
 		role, err := u.Role(c.Room, user)
-		if err == nil && role == core.RoleNone {
+		if err == nil && role == engine.RoleNone {
 			err = errNoMember
 		}
 		if err == nil && level != nil && *level == levelAll {
@@ -192,14 +192,14 @@ func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) 
 }
 
 // parse returns the values to store; nil: no change.
-func (in *RoomPreferencesChange) parse() (level *string, readUpTo *core.ID, err error) {
+func (in *RoomPreferencesChange) parse() (level *string, readUpTo *engine.ID, err error) {
 	if level = in.Level; level != nil && *level == "default" {
 		level = new("")
 	} else if level != nil && !slices.Contains(allLevels, *level) {
 		return nil, nil, feature.Invalid("level", "unknown", "level must be all, mentions, nothing or default")
 	}
 	if in.ReadUpTo != nil {
-		if readUpTo = new(core.ID); readUpTo.UnmarshalText([]byte(*in.ReadUpTo)) != nil {
+		if readUpTo = new(engine.ID); readUpTo.UnmarshalText([]byte(*in.ReadUpTo)) != nil {
 			return nil, nil, feature.Invalid("read_up_to", "malformed", "read_up_to must be the id of a message, or empty")
 		}
 	}

@@ -5,21 +5,21 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // Kinds lists the kinds of events that NewsOf accepts.
-var Kinds = []core.Kind{core.KindPosted, core.KindEdited}
+var Kinds = []engine.Kind{engine.KindPosted, engine.KindEdited}
 
 // News is a message that may notify.
 type News struct {
-	Room, Message core.ID
-	At            core.Time // when it was posted, or its stream ended
+	Room, Message engine.ID
+	At            engine.Time // when it was posted, or its stream ended
 
-	Thread     core.ID // the root, if it is a reply
+	Thread     engine.ID // the root, if it is a reply
 	ThreadOnly bool
 	Call       bool // it is the line of a call
 
@@ -29,13 +29,13 @@ type News struct {
 // streamEnd has the users whose marker had passed a streamed message when it ended. They have not read
 // its whole text, so for them the message counts from the event that ended it.
 type streamEnd struct {
-	event   core.ID
-	readers map[core.ID]bool
+	event   engine.ID
+	readers map[engine.ID]bool
 }
 
 // Rule decides who is notified. It is safe for concurrent use.
 type Rule struct {
-	engine    *core.Engine
+	engine    *engine.Engine
 	delay     time.Duration
 	listeners listenerCache
 	stop      func()
@@ -46,22 +46,22 @@ type Config struct {
 	Delay time.Duration // how long a message waits for its readers
 }
 
-func startService(e *core.Engine, config Config) (stop func() error, err error) {
-	core.Slot[Rule](e).Store(NewRule(e, config.Delay))
-	return func() error { return core.Slot[Rule](e).Swap(nil).Close() }, nil
+func startService(e *engine.Engine, config Config) (stop func() error, err error) {
+	engine.Slot[Rule](e).Store(NewRule(e, config.Delay))
+	return func() error { return engine.Slot[Rule](e).Swap(nil).Close() }, nil
 }
 
 // RuleOf returns the rule that the senders of an engine share.
-func RuleOf(e *core.Engine) (*Rule, error) {
-	if r := core.Slot[Rule](e).Load(); r != nil {
+func RuleOf(e *engine.Engine) (*Rule, error) {
+	if r := engine.Slot[Rule](e).Load(); r != nil {
 		return r, nil
 	}
 	return nil, errors.New("the feature notify has not started")
 }
 
 // NewRule returns the rule of an engine. delay is how long a message waits for its readers.
-func NewRule(e *core.Engine, delay time.Duration) *Rule {
-	r := &Rule{engine: e, delay: delay, listeners: listenerCache{store: e.Store(), rooms: map[core.ID][]core.ID{}}}
+func NewRule(e *engine.Engine, delay time.Duration) *Rule {
+	r := &Rule{engine: e, delay: delay, listeners: listenerCache{store: e.Store(), rooms: map[engine.ID][]engine.ID{}}}
 	r.listeners.changed, r.stop = listeners.Watch(e)
 	return r
 }
@@ -82,9 +82,9 @@ func (r *Rule) Wait(n News) time.Duration {
 
 // Audience has at least the users whom news notifies.
 type Audience struct {
-	Users []core.ID // in order
+	Users []engine.ID // in order
 
-	named, crowd, inThread []core.ID
+	named, crowd, inThread []engine.ID
 	everyone               bool
 }
 
@@ -100,12 +100,12 @@ const (
 )
 
 // Rank returns the rank of one of the users.
-func (a *Audience) Rank(user core.ID) Rank {
-	_, found := slices.BinarySearchFunc(a.inThread, user, core.ID.Compare)
+func (a *Audience) Rank(user engine.ID) Rank {
+	_, found := slices.BinarySearchFunc(a.inThread, user, engine.ID.Compare)
 	switch {
 	case slices.Contains(a.named, user):
 		return Named
-	case a.everyone || core.HasID(a.crowd, user):
+	case a.everyone || engine.HasID(a.crowd, user):
 		return withEveryone
 	case found:
 		return inThread
@@ -114,34 +114,34 @@ func (a *Audience) Rank(user core.ID) Rank {
 }
 
 // Candidates returns the news of an event, and its audience.
-func (r *Rule) Candidates(ev *core.Event) (n News, a Audience, err error) {
+func (r *Rule) Candidates(ev *engine.Event) (n News, a Audience, err error) {
 	n = News{Room: ev.Room, Message: ev.ID(), At: ev.Stamp.Time()}
-	var m core.Message
+	var m engine.Message
 	switch p := ev.Payload.(type) {
-	case *core.Posted:
+	case *engine.Posted:
 		if p.Stream {
 			return n, Audience{}, nil
 		}
 		n.Call = eventline.Of(p.Body, p.Data) == "call"
-		m = core.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Everyone: p.Everyone}
-		core.SetMentions(&m, p.Mentions)
-	case *core.Edited:
+		m = engine.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Everyone: p.Everyone}
+		engine.SetMentions(&m, p.Mentions)
+	case *engine.Edited:
 		if n.Message = p.Message; p.End == "" {
 			return n, Audience{}, nil
 		}
-		m, err = r.engine.Store().Message(n.Room, n.Message, core.ID{})
+		m, err = r.engine.Store().Message(n.Room, n.Message, engine.ID{})
 	default:
 		return n, Audience{}, nil
 	}
 	if n.Thread, n.ThreadOnly = m.ReplyTo, m.ThreadOnly; err == nil {
 		a, err = r.audience(n.Room, &m)
 	}
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return n, Audience{}, nil // deleted since
 	}
-	slices.SortFunc(a.Users, core.ID.Compare)
-	a.Users = slices.DeleteFunc(slices.Compact(a.Users), func(id core.ID) bool { return id == m.User || id.IsZero() })
-	if err == nil && ev.Kind == core.KindEdited {
+	slices.SortFunc(a.Users, engine.ID.Compare)
+	a.Users = slices.DeleteFunc(slices.Compact(a.Users), func(id engine.ID) bool { return id == m.User || id.IsZero() })
+	if err == nil && ev.Kind == engine.KindEdited {
 		n.stream, err = r.endOf(ev, &m, a.Users)
 	}
 	return n, a, err
@@ -149,26 +149,26 @@ func (r *Rule) Candidates(ev *core.Event) (n News, a Audience, err error) {
 
 // endOf reads the markers when the end is handled. If that is late, it may notify a user who has read
 // the whole text, but never misses one who has not.
-func (r *Rule) endOf(ev *core.Event, m *core.Message, users []core.ID) (*streamEnd, error) {
-	end := &streamEnd{ev.ID(), map[core.ID]bool{}}
+func (r *Rule) endOf(ev *engine.Event, m *engine.Message, users []engine.ID) (*streamEnd, error) {
+	end := &streamEnd{ev.ID(), map[engine.ID]bool{}}
 	room, err := r.engine.Store().Room(ev.Room)
 	for i := 0; err == nil && i < len(users); i++ {
-		var c core.Concern
+		var c engine.Concern
 		if c, err = seen.ConcernOf(r.engine, users[i], room, m); !c.Unread {
 			end.readers[users[i]] = true
 		}
 	}
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		err = nil // Load finds that the room is deleted
 	}
 	return end, err
 }
 
-func (r *Rule) audience(id core.ID, m *core.Message) (a Audience, err error) {
+func (r *Rule) audience(id engine.ID, m *engine.Message) (a Audience, err error) {
 	store := r.engine.Store()
 	room, err1 := store.Room(id)
 	ofRoom, err2 := r.listeners.of(id)
-	ofServer, err3 := r.listeners.of(core.ID{})
+	ofServer, err3 := r.listeners.of(engine.ID{})
 	if !m.ReplyTo.IsZero() {
 		a.inThread, err = store.ThreadUsers(id, m.ReplyTo)
 	}
@@ -186,9 +186,9 @@ func (r *Rule) audience(id core.ID, m *core.Message) (a Audience, err error) {
 	return a, err
 }
 
-func members(store core.Store, room core.ID) (users []core.ID, err error) {
+func members(store engine.Store, room engine.ID) (users []engine.ID, err error) {
 	const pageSize = 200
-	for after := (core.ID{}); ; after = users[len(users)-1] {
+	for after := (engine.ID{}); ; after = users[len(users)-1] {
 		page, err := store.Members(room, after, pageSize)
 		for _, m := range page {
 			users = append(users, m.ID)
@@ -202,8 +202,8 @@ func members(store core.Store, room core.ID) (users []core.ID, err error) {
 // Subject is news as it is now.
 type Subject struct {
 	News
-	InRoom  core.Room
-	Content core.Message
+	InRoom  engine.Room
+	Content engine.Message
 
 	// Reminder ignores reportActive, and a pause that has ended: only seeing the message counts.
 	Reminder bool
@@ -214,9 +214,9 @@ func (r *Rule) Load(n News) (*Subject, error) {
 	s, store := &Subject{News: n}, r.engine.Store()
 	var err error
 	if s.InRoom, err = store.Room(n.Room); err == nil {
-		s.Content, err = store.Message(n.Room, n.Message, core.ID{})
+		s.Content, err = store.Message(n.Room, n.Message, engine.ID{})
 	}
-	if errors.Is(err, core.ErrNotFound) || err == nil && s.Content.Deleted {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && s.Content.Deleted {
 		return nil, nil
 	}
 	s.Content.Body = later.WithNote(store, s.Content)

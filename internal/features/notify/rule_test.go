@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/people"
@@ -21,19 +21,19 @@ var bg = context.Background()
 
 // site is a node in a synctest bubble, where sleeping takes no real time.
 type site struct {
-	*core.Engine
+	*engine.Engine
 	t     *testing.T
 	rule  *Rule
-	users []core.ID
+	users []engine.ID
 }
 
 func run(t *testing.T, users int, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &site{Engine: enginetest.Open(t, core.Config{}).Engine, t: t}
+		s := &site{Engine: enginetest.Open(t, engine.Config{}).Engine, t: t}
 		s.rule = NewRule(s.Engine, 0)
 		defer s.rule.Close()
 		for i := range users {
-			a, _, err := accounts.AddAccount(bg, s.Engine, core.TheOperator, accounts.NewAccount{Username: fmt.Sprint("user", i), Subject: fmt.Sprint(i)})
+			a, _, err := accounts.AddAccount(bg, s.Engine, engine.TheOperator, accounts.NewAccount{Username: fmt.Sprint("user", i), Subject: fmt.Sprint(i)})
 			s.done(err)
 			s.users = append(s.users, a.ID)
 		}
@@ -49,14 +49,14 @@ func (s *site) done(results ...any) {
 	}
 }
 
-func (s *site) who(user int) *core.Identity { return &core.Identity{User: s.users[user]} }
+func (s *site) who(user int) *engine.Identity { return &engine.Identity{User: s.users[user]} }
 
-func (s *site) call(user int, room core.ID) *feature.Call {
+func (s *site) call(user int, room engine.ID) *feature.Call {
 	return &feature.Call{Engine: s.Engine, Who: s.who(user), Room: room}
 }
 
 // room returns a new room of the first users.
-func (s *site) room(name string, members int) core.ID {
+func (s *site) room(name string, members int) engine.ID {
 	r, _, err := rooms.CreateRoom(bg, s.Engine, s.who(0), rooms.NewRoom{Name: name})
 	s.done(err)
 	for user := 1; user < members; user++ {
@@ -66,7 +66,7 @@ func (s *site) room(name string, members int) core.ID {
 }
 
 // lastEvent returns the newest post or edit. A read marker may follow it.
-func (s *site) lastEvent() (last *core.Event) {
+func (s *site) lastEvent() (last *engine.Event) {
 	head := s.Position().Seq(s.Writer())
 	for entry, err := range s.Store().Events(s.Writer(), head-2, head) {
 		s.done(err)
@@ -79,7 +79,7 @@ func (s *site) lastEvent() (last *core.Event) {
 }
 
 // notified returns the reason of each user, as a sender would find it.
-func (s *site) notified(ev *core.Event) []Reason {
+func (s *site) notified(ev *engine.Event) []Reason {
 	reasons := make([]Reason, len(s.users))
 	news, audience, err := s.rule.Candidates(ev)
 	s.done(err)
@@ -96,9 +96,9 @@ func (s *site) notified(ev *core.Event) []Reason {
 type model struct {
 	*site
 	rng     *rand.Rand
-	direct  core.ID
-	members map[core.ID]int // the number of first users
-	roots   map[core.ID][]core.ID
+	direct  engine.ID
+	members map[engine.ID]int // the number of first users
+	roots   map[engine.ID][]engine.ID
 
 	defaults       map[int]string
 	quiet          map[int]bool
@@ -112,12 +112,12 @@ type model struct {
 // choice is a user, and a room or a root.
 type choice struct {
 	user int
-	of   core.ID
+	of   engine.ID
 }
 
 func pick[T any](rng *rand.Rand, from ...T) T { return from[rng.IntN(len(from))] }
 
-func (m *model) change(user int, room core.ID) {
+func (m *model) change(user int, room engine.ID) {
 	on := m.rng.IntN(4) == 0
 	switch c := m.call(user, room); m.rng.IntN(5) {
 	case 0:
@@ -148,7 +148,7 @@ func (m *model) change(user int, room core.ID) {
 	}
 }
 
-func (m *model) reason(user int, n *core.NewMessage, mentioned bool) Reason {
+func (m *model) reason(user int, n *engine.NewMessage, mentioned bool) Reason {
 	level, direct := m.levels[choice{user, n.Room}], n.Room == m.direct
 	if level == "" || level == "default" {
 		if level = m.defaults[user]; direct && level != levelNothing {
@@ -174,8 +174,8 @@ func (m *model) reason(user int, n *core.NewMessage, mentioned bool) Reason {
 }
 
 // post returns the reasons that it has checked.
-func (m *model) post(author int, room core.ID) []Reason {
-	n, named, everyone := core.NewMessage{Room: room, Body: "text"}, m.rng.IntN(3*len(m.users)), m.rng.IntN(10) == 0
+func (m *model) post(author int, room engine.ID) []Reason {
+	n, named, everyone := engine.NewMessage{Room: room, Body: "text"}, m.rng.IntN(3*len(m.users)), m.rng.IntN(10) == 0
 	if n.Body += fmt.Sprint(" @user", named); everyone {
 		n.Body += " @room"
 	}
@@ -224,8 +224,8 @@ func TestRuleModel(t *testing.T) {
 			s.done(err)
 			large, small := s.room("large", 11), s.room("small", 3)
 			m := &model{
-				site: s, rng: rand.New(rand.NewPCG(seed, 1)), direct: direct.ID, members: map[core.ID]int{direct.ID: 2, large: 11, small: 3},
-				roots: map[core.ID][]core.ID{}, defaults: map[int]string{}, quiet: map[int]bool{}, blocks: map[[2]int]bool{},
+				site: s, rng: rand.New(rand.NewPCG(seed, 1)), direct: direct.ID, members: map[engine.ID]int{direct.ID: 2, large: 11, small: 3},
+				roots: map[engine.ID][]engine.ID{}, defaults: map[int]string{}, quiet: map[int]bool{}, blocks: map[[2]int]bool{},
 				levels: map[choice]string{}, muted: map[choice]bool{}, chosen: map[choice]bool{}, involved: map[choice]bool{}, said: map[choice]bool{},
 				namedBy: map[choice][]int{},
 			}
@@ -253,13 +253,13 @@ func TestStreamsAndEdits(t *testing.T) {
 				t.Errorf("after %s: %q, not %q", after, got, want)
 			}
 		}
-		m, _, err := s.Post(bg, s.who(0), core.NewMessage{Room: room, Body: "@user1 ", Stream: true})
+		m, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Body: "@user1 ", Stream: true})
 		s.done(err)
 		expect("the start", "")
 		time.Sleep(time.Second)
 		s.done(reportActive(bg, s.call(1, room), feature.None{}))
 		time.Sleep(time.Second)
-		s.done(s.Finish(bg, s.who(0), room, m.ID, core.MessageChange{Body: new("@user1 done")}, nil))
+		s.done(s.Finish(bg, s.who(0), room, m.ID, engine.MessageChange{Body: new("@user1 done")}, nil))
 		expect("the end", Mention)
 		s.done(s.Edit(bg, s.who(0), room, m.ID, "@user1 done!"))
 		expect("an edit", "")
@@ -270,16 +270,16 @@ func TestReadingAStream(t *testing.T) {
 	run(t, 5, func(t *testing.T, s *site) {
 		const early, late, returning, blocking = 1, 2, 3, 4
 		room := s.room("hall", 5)
-		m, _, err := s.Post(bg, s.who(0), core.NewMessage{Room: room, Stream: true})
+		m, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Stream: true})
 		s.done(err)
 		for _, user := range []int{early, returning, blocking} {
 			s.done(s.MarkRead(bg, s.who(user), room, m.ID))
 		}
 		s.done(people.Block(bg, s.Engine, s.who(blocking), s.users[0], true))
-		s.done(s.Finish(bg, s.who(0), room, m.ID, core.MessageChange{Body: new("@room done")}, nil))
+		s.done(s.Finish(bg, s.who(0), room, m.ID, engine.MessageChange{Body: new("@room done")}, nil))
 		news, _, err := s.rule.Candidates(s.lastEvent())
 		s.done(err)
-		next, _, err := s.Post(bg, s.who(0), core.NewMessage{Room: room, Body: "next"})
+		next, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Body: "next"})
 		s.done(err)
 		s.done(s.MarkRead(bg, s.who(late), room, m.ID))
 		s.done(s.MarkRead(bg, s.who(returning), room, next.ID))

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -18,23 +18,23 @@ const (
 
 // When a user's clients last asked to postpone the messages so far, and to cancel them.
 var (
-	postponedAt = core.RecordType[core.Time]{Name: "notify.postponed" + core.RecordMaximum, Owner: lifecycle.User, Personal: true}
-	activeAt    = core.RecordType[core.Time]{Name: "notify.active" + core.RecordMaximum, Owner: lifecycle.User, Personal: true}
+	postponedAt = engine.RecordType[engine.Time]{Name: "notify.postponed" + engine.RecordMaximum, Owner: lifecycle.User, Personal: true}
+	activeAt    = engine.RecordType[engine.Time]{Name: "notify.active" + engine.RecordMaximum, Owner: lifecycle.User, Personal: true}
 )
 
 func postpone(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	return none, c.Update(ctx, func(u *core.Update) error { return postponedAt.Set(u, ofUser(c.Who.User), "", u.Now()) })
+	return none, c.Update(ctx, func(u *engine.Update) error { return postponedAt.Set(u, ofUser(c.Who.User), "", u.Now()) })
 }
 
 func reportActive(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	return none, c.Update(ctx, func(u *core.Update) error { return activeAt.Set(u, ofUser(c.Who.User), "", u.Now()) })
+	return none, c.Update(ctx, func(u *engine.Update) error { return activeAt.Set(u, ofUser(c.Who.User), "", u.Now()) })
 }
 
 // Postponement returns how long a postponed message waits, from when it was posted.
 func (r *Rule) Postponement() time.Duration { return min(postponeFactor*r.delay, maxPostponed) }
 
 // PostponedThrough returns the time up to which a user's clients have postponed messages.
-func (r *Rule) PostponedThrough(user core.ID) (core.Time, error) {
+func (r *Rule) PostponedThrough(user engine.ID) (engine.Time, error) {
 	at, _, err := postponedAt.Get(r.engine.Store(), ofUser(user), "")
 	return at, err
 }

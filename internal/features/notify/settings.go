@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/timezone"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -49,13 +49,13 @@ type NotificationSettingsChanged struct {
 	Settings NotificationSettings `json:"settings"`
 }
 
-var settings = core.RecordType[NotificationSettings]{Name: "notify.settings", Owner: lifecycle.User, Personal: true}
+var settings = engine.RecordType[NotificationSettings]{Name: "notify.settings", Owner: lifecycle.User, Personal: true}
 
-func ofUser(id core.ID) core.RecordOwner { return core.RecordOwner{User: id} }
+func ofUser(id engine.ID) engine.RecordOwner { return engine.RecordOwner{User: id} }
 
 const settingsNoticeType = "notification_settings_changed"
 
-func settingsNotice(r core.Record[NotificationSettings], _ bool) *NotificationSettingsChanged {
+func settingsNotice(r engine.Record[NotificationSettings], _ bool) *NotificationSettingsChanged {
 	return &NotificationSettingsChanged{settingsNoticeType, r.Value}
 }
 
@@ -66,13 +66,13 @@ func setSettings(ctx context.Context, c *feature.Call, in NotificationSettings) 
 	if err := in.QuietHours.check(); err != nil {
 		return in, err
 	}
-	return in, c.Update(ctx, func(u *core.Update) error {
+	return in, c.Update(ctx, func(u *engine.Update) error {
 		old, _, err := settings.Get(u, ofUser(c.Who.User), "")
 		if err != nil || reflect.DeepEqual(old, in) {
 			return err
 		}
 		if in.Level == levelAll {
-			if err := addListener(u, core.ID{}, c.Who.User); err != nil {
+			if err := addListener(u, engine.ID{}, c.Who.User); err != nil {
 				return err
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/lazyregexp"
 )
@@ -105,7 +105,7 @@ func redirectHash(uri string, u *url.URL) string {
 	return hash(uri).String()
 }
 
-func hash(text string) core.ID { return core.DerivedID("oauth", text) }
+func hash(text string) engine.ID { return engine.DerivedID("oauth", text) }
 
 var (
 	errClient = invalidRequest("client_id is neither a registration nor the https URL of a metadata document")

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
@@ -114,12 +114,12 @@ func TestNativeClient(t *testing.T) {
 		for _, scope := range []string{"read", "read write"} {
 			tokens = s.redeem(with(with(tokens.renewal(), "client_id", id), "scope", scope), "")
 			who, err := Authenticate(t.Context(), s.Engine, tokens.Access)
-			if s.Must(err); tokens.Scope != scope || core.ScopeOf(who).ReadOnly != (scope == "read") {
-				t.Errorf("a refresh for %q gives %q and %+v", scope, tokens.Scope, core.ScopeOf(who))
+			if s.Must(err); tokens.Scope != scope || engine.ScopeOf(who).ReadOnly != (scope == "read") {
+				t.Errorf("a refresh for %q gives %q and %+v", scope, tokens.Scope, engine.ScopeOf(who))
 			}
 		}
 		s.post(revokePath, "token="+tokens.Access)
-		log, _, err := s.AuditEntries(core.ID{}, 2)
+		log, _, err := s.AuditEntries(engine.ID{}, 2)
 		if s.Must(err); log[0].Action != "revoke_grant" || log[1].Action != "add_grant" || log[1].By != ann.User || log[1].Details["host"] != host {
 			t.Errorf("the audit log has %+v", log)
 		}

@@ -13,7 +13,7 @@ import (
 	oautherrors "github.com/go-oauth2/oauth2/v4/errors"
 	"github.com/go-oauth2/oauth2/v4/server"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -22,7 +22,7 @@ import (
 const scopeRead, scopeWrite = "read", "write"
 
 var (
-	errOff        = &core.Error{Code: core.CodeForbidden, Message: "this server does not let people connect MCP clients"}
+	errOff        = &engine.Error{Code: engine.CodeForbidden, Message: "this server does not let people connect MCP clients"}
 	s256Challenge = regexp.MustCompile(`^[\w-]{43}=?$`)
 )
 
@@ -33,25 +33,25 @@ type GrantRequest struct {
 
 // GrantOffer is what the consent page shows.
 type GrantOffer struct {
-	Name      string    `json:"name"`     // the client's own claim; may be empty
-	Host      string    `json:"host"`     // of its redirect URI
-	Loopback  bool      `json:"loopback"` // the host is the person's own computer
-	Write     bool      `json:"write"`    // the client asks to post
-	Expires   core.Time `json:"expires_at"`
-	CancelURL string    `json:"cancel_url"` // tells the client that the person has refused
+	Name      string      `json:"name"`     // the client's own claim; may be empty
+	Host      string      `json:"host"`     // of its redirect URI
+	Loopback  bool        `json:"loopback"` // the host is the person's own computer
+	Write     bool        `json:"write"`    // the client asks to post
+	Expires   engine.Time `json:"expires_at"`
+	CancelURL string      `json:"cancel_url"` // tells the client that the person has refused
 }
 
 // NewGrant is a person's consent.
 type NewGrant struct {
 	GrantRequest
-	Write bool      `json:"write,omitempty"`
-	Rooms []core.ID `json:"rooms,omitempty" schema:"minItems=1,maxItems=100"` // absent: all that the person may read
+	Write bool        `json:"write,omitempty"`
+	Rooms []engine.ID `json:"rooms,omitempty" schema:"minItems=1,maxItems=100"` // absent: all that the person may read
 }
 
 // MadeGrant is a new grant.
 type MadeGrant struct {
-	ID  core.ID `json:"id"`
-	URL string  `json:"url"` // gives the client its code
+	ID  engine.ID `json:"id"`
+	URL string    `json:"url"` // gives the client its code
 }
 
 // authorization is a valid request to a person who may consent.
@@ -108,7 +108,7 @@ func authorizationOf(ctx context.Context, c *feature.Call, in GrantRequest) (*au
 		return nil, err
 	}
 	if due, err := accounts.FactorDue(e, c.Who); due || err != nil {
-		return nil, core.FirstError(err, accounts.ErrFactorMissing)
+		return nil, engine.FirstError(err, accounts.ErrFactorMissing)
 	}
 	a, err := s.parseAuthorization(ctx, in.Request, c.Client.PageURL())
 	if err != nil {
@@ -119,7 +119,7 @@ func authorizationOf(ctx context.Context, c *feature.Call, in GrantRequest) (*au
 	if link.Issuer != "" { // only the next sign-on shows that the provider still admits the person
 		expires = c.Who.Expires
 	}
-	a.offer.Expires = core.Time(expires.UnixMilli())
+	a.offer.Expires = engine.Time(expires.UnixMilli())
 	return a, err
 }
 
@@ -133,19 +133,19 @@ func check(ctx context.Context, c *feature.Call, in GrantRequest) (GrantOffer, e
 	return a.offer, err
 }
 
-// chosenRooms returns the rooms in the order that core.TokenScope needs.
-func chosenRooms(c *feature.Call, rooms []core.ID) ([]core.ID, error) {
+// chosenRooms returns the rooms in the order that engine.TokenScope needs.
+func chosenRooms(c *feature.Call, rooms []engine.ID) ([]engine.ID, error) {
 	if rooms != nil && len(rooms) == 0 || len(rooms) > maxRooms {
 		return nil, feature.Invalid("rooms", "malformed", fmt.Sprintf("name 1 to %d rooms, or leave rooms out", maxRooms))
 	}
 	for _, room := range rooms {
-		if _, err := c.Engine.Readable(c.Who, room); err != nil && core.Denied(err) {
+		if _, err := c.Engine.Readable(c.Who, room); err != nil && engine.Denied(err) {
 			return nil, feature.Invalid("rooms", "unknown", "there is no room "+room.String())
 		} else if err != nil {
 			return nil, err
 		}
 	}
-	slices.SortFunc(rooms, core.ID.Compare)
+	slices.SortFunc(rooms, engine.ID.Compare)
 	return slices.Compact(rooms), nil
 }
 
@@ -163,21 +163,21 @@ func consent(ctx context.Context, c *feature.Call, in NewGrant) (out MadeGrant, 
 		exchange{Client: hash(a.ClientID), Redirect: hash(a.RedirectURI), Challenge: a.CodeChallenge},
 	}
 	defer email.Watch(ctx, c.Engine, c.Who.User, waysIn)()
-	ctx = core.Auditing(ctx, c.Who, core.AuditEntry{Action: "add_grant", User: c.Who.User, Details: map[string]string{"host": g.Host, "read_only": strconv.FormatBool(!g.Write)}})
-	var id core.ID // the write may outlast the request
-	c.Receipt, err = c.Engine.WriteSized(ctx, core.WriteOverhead+core.MaxRecordValue, func(b *core.Batch) (err error) {
+	ctx = engine.Auditing(ctx, c.Who, engine.AuditEntry{Action: "add_grant", User: c.Who.User, Details: map[string]string{"host": g.Host, "read_only": strconv.FormatBool(!g.Write)}})
+	var id engine.ID // the write may outlast the request
+	c.Receipt, err = c.Engine.WriteSized(ctx, engine.WriteOverhead+engine.MaxRecordValue, func(b *engine.Batch) (err error) {
 		id, err = addGrant(c.Engine, b, c.Who, g)
 		return err
 	})
 	if err != nil {
 		return out, err
 	}
-	code := c.Engine.SignToken(core.Claims{ID: id, Use: useCode, User: c.Who.User, Expires: c.Engine.Now().Add(codeLifetime).UTC()})
+	code := c.Engine.SignToken(engine.Claims{ID: id, Use: useCode, User: c.Who.User, Expires: c.Engine.Now().Add(codeLifetime).UTC()})
 	address, err := a.redirect("code", code)
 	return MadeGrant{id, address}, err
 }
 
-func addGrant(e *core.Engine, b *core.Batch, who *core.Identity, g storedGrant) (id core.ID, _ error) {
+func addGrant(e *engine.Engine, b *engine.Batch, who *engine.Identity, g storedGrant) (id engine.ID, _ error) {
 	// A slow request must not carry a stolen session past the account's recovery.
 	if err := checkSignIn(e, b, who.User, who.Token); err != nil {
 		return id, err
@@ -188,18 +188,18 @@ func addGrant(e *core.Engine, b *core.Batch, who *core.Identity, g storedGrant) 
 	if id = b.Id(b.Stamp()); string(who.Token[8:11]) == accounts.ProvidedMark {
 		copy(id[8:], who.Token[8:]) // the provider's logout then ends both
 	}
-	if err := accounts.AddSignIn(e, b, &core.Claims{ID: id, User: who.User, Expires: g.Expires.Std()}, "MCP ("+g.Host+")"); err != nil {
+	if err := accounts.AddSignIn(e, b, &engine.Claims{ID: id, User: who.User, Expires: g.Expires.Std()}, "MCP ("+g.Host+")"); err != nil {
 		return id, err
 	}
-	return id, grants.SetIn(b, core.OfUser(who.User), id.String(), g)
+	return id, grants.SetIn(b, engine.OfUser(who.User), id.String(), g)
 }
 
-// checkSignIn is core.Engine.CheckIdentity in the committer.
-func checkSignIn(e *core.Engine, b *core.Batch, user, id core.ID) error {
+// checkSignIn is engine.Engine.CheckIdentity in the committer.
+func checkSignIn(e *engine.Engine, b *engine.Batch, user, id engine.ID) error {
 	revoked, err1 := b.Tx.TokenRevoked(id)
 	_, changed, err2 := b.Tx.Credentials(user)
 	if revoked || id.Compare(changed) < 0 {
-		return core.ErrUnauthorized
+		return engine.ErrUnauthorized
 	}
-	return core.FirstError(err1, err2, e.CheckAccountIn(b.Tx, user))
+	return engine.FirstError(err1, err2, e.CheckAccountIn(b.Tx, user))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/go-oauth2/oauth2/v4/server"
 	"github.com/modelcontextprotocol/go-sdk/oauthex"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -182,10 +182,10 @@ func clientOfRequest(r *http.Request) (id, secret string, err error) {
 // passing failure must not look like that.
 func (s *Service) describeError(_ context.Context, err error) *oautherrors.Response {
 	kind := oautherrors.ErrTemporarilyUnavailable
-	switch core.AsError(err).Code {
-	case core.CodeUnauthorized, core.CodeForbidden, core.CodeNotFound:
+	switch engine.AsError(err).Code {
+	case engine.CodeUnauthorized, engine.CodeForbidden, engine.CodeNotFound:
 		kind = oautherrors.ErrInvalidGrant
-	case core.CodeInternal:
+	case engine.CodeInternal:
 		kind = oautherrors.ErrServerError
 		s.engine.Logger().Error("request failed", "err", err)
 	}

@@ -6,23 +6,23 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 const (
 	maxGrants = 20  // of a user; one more ends the oldest
-	maxRooms  = 100 // keeps a record below core.MaxRecordValue
+	maxRooms  = 100 // keeps a record below engine.MaxRecordValue
 )
 
 // terms are what a person has consented to.
 type terms struct {
-	Name    string    `json:"name"` // the client's own claim; may be empty
-	Host    string    `json:"host"` // of its redirect URI
-	Write   bool      `json:"write"`
-	Rooms   []core.ID `json:"rooms,omitempty"` // absent: all that the user may read
-	Expires core.Time `json:"expires_at"`
+	Name    string      `json:"name"` // the client's own claim; may be empty
+	Host    string      `json:"host"` // of its redirect URI
+	Write   bool        `json:"write"`
+	Rooms   []engine.ID `json:"rooms,omitempty"` // absent: all that the user may read
+	Expires engine.Time `json:"expires_at"`
 }
 
 func (t *terms) scope() string {
@@ -38,12 +38,12 @@ type storedGrant struct {
 	Exchange exchange `json:"exchange"`
 }
 
-var grants = core.RecordType[storedGrant](accounts.Grants)
+var grants = engine.RecordType[storedGrant](accounts.Grants)
 
 // OAuthGrant is the access that a person has given to an MCP client. Sessions list it too, with the same id.
 type OAuthGrant struct {
-	ID core.ID   `json:"id"`
-	At core.Time `json:"at"`
+	ID engine.ID   `json:"id"`
+	At engine.Time `json:"at"`
 	terms
 }
 
@@ -62,15 +62,15 @@ func (l *OAuthGrantList) Rows() [][]string {
 }
 
 // grantsOf returns the grants that have not ended, newest first.
-func grantsOf(e *core.Engine, from feature.AccountReader, user core.ID) (list []OAuthGrant, _ error) {
-	records, err := grants.List(from, core.OfUser(user))
+func grantsOf(e *engine.Engine, from feature.AccountReader, user engine.ID) (list []OAuthGrant, _ error) {
+	records, err := grants.List(from, engine.OfUser(user))
 	if err != nil || len(records) == 0 {
 		return nil, err
 	}
 	signIns, err := accounts.SignIns(e, from, user)
 	for _, s := range slices.Backward(signIns) {
 		key := s.ID.String()
-		if i := slices.IndexFunc(records, func(r core.Record[storedGrant]) bool { return r.Key == key }); i >= 0 {
+		if i := slices.IndexFunc(records, func(r engine.Record[storedGrant]) bool { return r.Key == key }); i >= 0 {
 			list = append(list, OAuthGrant{s.ID, s.At, records[i].Value.terms})
 		}
 	}
@@ -78,10 +78,10 @@ func grantsOf(e *core.Engine, from feature.AccountReader, user core.ID) (list []
 }
 
 // pruneGrants makes room for a new grant, and removes the records of those that have ended.
-func pruneGrants(e *core.Engine, b *core.Batch, user core.ID) error {
+func pruneGrants(e *engine.Engine, b *engine.Batch, user engine.ID) error {
 	live, err1 := grantsOf(e, b.Tx, user)
-	records, err2 := grants.List(b.Tx, core.OfUser(user))
-	err := core.FirstError(err1, err2)
+	records, err2 := grants.List(b.Tx, engine.OfUser(user))
+	err := engine.FirstError(err1, err2)
 	for _, r := range records {
 		switch i := slices.IndexFunc(live, func(g OAuthGrant) bool { return g.ID.String() == r.Key }); {
 		case err != nil:
@@ -95,12 +95,12 @@ func pruneGrants(e *core.Engine, b *core.Batch, user core.ID) error {
 	return err
 }
 
-func waysIn(e *core.Engine, from feature.AccountReader, user core.ID) (ways []feature.WayIn, _ error) {
+func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) (ways []feature.WayIn, _ error) {
 	list, err := grantsOf(e, from, user)
 	for _, g := range list {
 		ways = append(ways, feature.WayIn{
 			Kind: "grant", Name: strings.TrimSpace(g.Host + " " + g.Name), Since: g.At, Recovery: feature.Ends, Version: g.ID.String(),
-			End: func(b *core.Batch) error { return accounts.Revoke(b, user, g.ID, g.Expires) },
+			End: func(b *engine.Batch) error { return accounts.Revoke(b, user, g.ID, g.Expires) },
 		})
 	}
 	return ways, err
@@ -112,24 +112,24 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (OAuthGrantList, e
 
 func revoke(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
 	if c.Admin {
-		return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error { return endGrant(b, c.User, c.Object) }))
+		return c.Done(c.Engine.Manage(ctx, c.Who, engine.WriteOverhead, func(b *engine.Batch) error { return endGrant(b, c.User, c.Object) }))
 	}
-	return c.Done(c.Engine.Write(ctx, func(b *core.Batch) error { return endOwnGrant(b, c.Who.User, c.Object) }))
+	return c.Done(c.Engine.Write(ctx, func(b *engine.Batch) error { return endOwnGrant(b, c.Who.User, c.Object) }))
 }
 
 // endOwnGrant is endGrant by its user or its client. The audit log's rate must not refuse that, and
 // already bounds the grants.
-func endOwnGrant(b *core.Batch, user, id core.ID) error {
+func endOwnGrant(b *engine.Batch, user, id engine.ID) error {
 	if err := endGrant(b, user, id); err != nil {
 		return err
 	}
-	return core.AuditIn(b, core.AuditEntry{Action: "revoke_grant", By: user, User: user, Object: id.String()})
+	return engine.AuditIn(b, engine.AuditEntry{Action: "revoke_grant", By: user, User: user, Object: id.String()})
 }
 
-func endGrant(b *core.Batch, user, id core.ID) error {
+func endGrant(b *engine.Batch, user, id engine.ID) error {
 	g, found, err := grants.GetOf(b.Tx, user, id.String())
 	if !found {
-		return core.FirstError(err, core.ErrNotFound)
+		return engine.FirstError(err, engine.ErrNotFound)
 	}
 	return accounts.Revoke(b, user, id, g.Expires)
 }

@@ -4,7 +4,7 @@ import (
 	"github.com/go-oauth2/oauth2/v4"
 	"github.com/go-oauth2/oauth2/v4/server"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -45,16 +45,16 @@ type Config struct {
 
 // Service is the authorization server of one engine.
 type Service struct {
-	engine    *core.Engine
+	engine    *engine.Engine
 	protocol  *server.Server
 	documents *outbound.Client
 }
 
 // Of returns an engine's service; nil if OAuth is off.
-func Of(e *core.Engine) *Service { return core.Slot[Service](e).Load() }
+func Of(e *engine.Engine) *Service { return engine.Slot[Service](e).Load() }
 
 // Start starts the service.
-func Start(e *core.Engine, c Config) (stop func() error, _ error) {
+func Start(e *engine.Engine, c Config) (stop func() error, _ error) {
 	s := &Service{engine: e, documents: outbound.New(c.Documents)}
 	s.protocol = server.NewServer(&server.Config{
 		TokenType: "Bearer", ForcePKCE: true,
@@ -65,9 +65,9 @@ func Start(e *core.Engine, c Config) (stop func() error, _ error) {
 	s.protocol.ClientInfoHandler = clientOfRequest
 	s.protocol.InternalErrorHandler = s.describeError
 	s.protocol.ResponseErrorHandler = correctStatus
-	core.Slot[Service](e).Store(s)
+	engine.Slot[Service](e).Store(s)
 	return func() error {
-		core.Slot[Service](e).Store(nil)
+		engine.Slot[Service](e).Store(nil)
 		s.documents.Close()
 		return nil
 	}, nil

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -43,9 +43,9 @@ type site struct {
 
 func openSite(t *testing.T) site { return openSiteWith(t, nil) }
 
-func openSiteWith(t *testing.T, peers core.Peers) site {
+func openSiteWith(t *testing.T, peers engine.Peers) site {
 	clock := enginetest.NewClock()
-	n := enginetest.Open(t, core.Config{Now: clock.Now, Peers: peers})
+	n := enginetest.Open(t, engine.Config{Now: clock.Now, Peers: peers})
 	stop, err := Start(n.Engine, Config{outbound.Config{Off: true}})
 	n.Must(err)
 	n.OnStop(stop)
@@ -58,12 +58,12 @@ func with(form url.Values, name string, values ...string) url.Values {
 	return form
 }
 
-func (s site) consent(who *core.Identity, request url.Values, rooms ...core.ID) (MadeGrant, error) {
+func (s site) consent(who *engine.Identity, request url.Values, rooms ...engine.ID) (MadeGrant, error) {
 	return consent(s.t.Context(), &feature.Call{Engine: s.Engine, Who: who, Client: browser{}}, NewGrant{GrantRequest{request.Encode()}, true, rooms})
 }
 
 // code returns the form that redeems a new code.
-func (s site) code(who *core.Identity, request url.Values, rooms ...core.ID) url.Values {
+func (s site) code(who *engine.Identity, request url.Values, rooms ...engine.ID) url.Values {
 	s.t.Helper()
 	made, err := s.consent(who, request, rooms...)
 	s.Must(err)
@@ -129,30 +129,30 @@ func TestRefusedRequests(t *testing.T) {
 		"redirect_uri":          {"", "https://agent.example/callback/", "https://agent.example/callback?x", "https://agent.example:444/callback", "https://sub.agent.example/callback"},
 	} {
 		for _, value := range values {
-			if _, err := s.consent(ann, with(testRequest, name, value)); err == nil || core.AsError(err).Code != core.CodeInvalidField {
+			if _, err := s.consent(ann, with(testRequest, name, value)); err == nil || engine.AsError(err).Code != engine.CodeInvalidField {
 				t.Errorf("%s %.50q: %v", name, value, err)
 			}
 		}
 	}
-	refused := func(code core.Code, who *core.Identity, request url.Values, rooms ...core.ID) {
+	refused := func(code engine.Code, who *engine.Identity, request url.Values, rooms ...engine.ID) {
 		t.Helper()
 		_, err := s.consent(who, request, rooms...)
 		enginetest.Refusal(t, err, code)
 	}
 	const script = "javascript:alert(1)" // in an ID that no registration would return
-	refused(core.CodeInvalidField, ann, with(with(testRequest, "redirect_uri", script), "client_id", client{"x", []string{hash(script).String()}, script}.id()))
-	refused(core.CodeInvalidField, ann, with(testRequest, "state", "a", "b"))
-	refused(core.CodeInvalidField, ann, testRequest, []core.ID{}...)
-	refused(core.CodeInvalidField, ann, testRequest, ann.User)
-	refused(core.CodeForbidden, s.AddBot("robot"), testRequest)
-	refused(core.CodeForbidden, &core.Identity{User: ann.User}, testRequest) // of another backend
-	s.Succeeds(s.Write(t.Context(), func(b *core.Batch) error { return accounts.LockOut(b, ann.User) }))
-	refused(core.CodeUnauthorized, ann, testRequest)
+	refused(engine.CodeInvalidField, ann, with(with(testRequest, "redirect_uri", script), "client_id", client{"x", []string{hash(script).String()}, script}.id()))
+	refused(engine.CodeInvalidField, ann, with(testRequest, "state", "a", "b"))
+	refused(engine.CodeInvalidField, ann, testRequest, []engine.ID{}...)
+	refused(engine.CodeInvalidField, ann, testRequest, ann.User)
+	refused(engine.CodeForbidden, s.AddBot("robot"), testRequest)
+	refused(engine.CodeForbidden, &engine.Identity{User: ann.User}, testRequest) // of another backend
+	s.Succeeds(s.Write(t.Context(), func(b *engine.Batch) error { return accounts.LockOut(b, ann.User) }))
+	refused(engine.CodeUnauthorized, ann, testRequest)
 	bob := s.AddUser("bob")
-	s.Succeeds(s.Update(t.Context(), func(u *core.Update) error {
-		return accounts.FactorRequirement.Set(u, core.OfServer, "", accounts.RequiredOfEveryone)
+	s.Succeeds(s.Update(t.Context(), func(u *engine.Update) error {
+		return accounts.FactorRequirement.Set(u, engine.OfServer, "", accounts.RequiredOfEveryone)
 	}))
-	refused(core.CodeForbidden, bob, testRequest)
+	refused(engine.CodeForbidden, bob, testRequest)
 }
 
 func TestCode(t *testing.T) {
@@ -241,19 +241,19 @@ func TestTwoNodes(t *testing.T) {
 // slowPeers deliver their events only when a node catches up.
 type slowPeers struct{ deliver func() } // nil: they are unreachable
 
-func (*slowPeers) Published([]*core.Event)                           {}
-func (*slowPeers) Await(_ uint64, done func(core.Durability, error)) { done("local", nil) }
-func (*slowPeers) Accepting() error                                  { return nil }
-func (*slowPeers) Present([]core.Presence)                           {}
-func (*slowPeers) Relay(any)                                         {}
-func (*slowPeers) Expects(core.Origin) bool                          { return true }
-func (*slowPeers) Ready() bool                                       { return true }
+func (*slowPeers) Published([]*engine.Event)                           {}
+func (*slowPeers) Await(_ uint64, done func(engine.Durability, error)) { done("local", nil) }
+func (*slowPeers) Accepting() error                                    { return nil }
+func (*slowPeers) Present([]engine.Presence)                           {}
+func (*slowPeers) Relay(any)                                           {}
+func (*slowPeers) Expects(engine.Origin) bool                          { return true }
+func (*slowPeers) Ready() bool                                         { return true }
 
-func (p *slowPeers) Latest(context.Context) (core.Position, bool) {
+func (p *slowPeers) Latest(context.Context) (engine.Position, bool) {
 	if p.deliver != nil {
 		p.deliver()
 	}
-	return core.Position{}, p.deliver != nil
+	return engine.Position{}, p.deliver != nil
 }
 
 func TestNodeThatIsBehind(t *testing.T) {
@@ -320,8 +320,8 @@ func TestGrantFollowsRestoredRoom(t *testing.T) {
 	tokens := s.redeem(s.code(ann, testRequest, original, other), "")
 	s.Must(references.Move(t.Context(), s.Engine, original, restored, nil))
 	who, err := Authenticate(t.Context(), s.Engine, tokens.Access)
-	if s.Must(err); !slices.Equal(core.ScopeOf(who).Rooms, []core.ID{other, restored}) {
-		t.Errorf("the grant covers %v", core.ScopeOf(who).Rooms)
+	if s.Must(err); !slices.Equal(engine.ScopeOf(who).Rooms, []engine.ID{other, restored}) {
+		t.Errorf("the grant covers %v", engine.ScopeOf(who).Rooms)
 	}
 	s.redeem(tokens.renewal(), "")
 }
@@ -329,7 +329,7 @@ func TestGrantFollowsRestoredRoom(t *testing.T) {
 func TestLimits(t *testing.T) {
 	s := openSite(t)
 	ann := s.AddUser("ann")
-	var rooms []core.ID
+	var rooms []engine.ID
 	for i := range maxRooms {
 		rooms = append(rooms, s.AddRoom(fmt.Sprint("room", i), ann))
 	}
@@ -343,7 +343,7 @@ func TestLimits(t *testing.T) {
 	}
 	s.clock.Forward(s.Config().TokenLifetime)
 	s.code(ann, testRequest)
-	if records, err := grants.List(s.Store(), core.OfUser(ann.User)); len(records) != 1 {
+	if records, err := grants.List(s.Store(), engine.OfUser(ann.User)); len(records) != 1 {
 		t.Errorf("%d records remain: %v", len(records), err)
 	}
 }

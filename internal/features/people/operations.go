@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/text/nameindex"
@@ -41,7 +41,7 @@ var (
 )
 
 // userList is all users that were found, on one page.
-type userList feature.WholeList[core.User]
+type userList feature.WholeList[engine.User]
 
 func findUsers(_ context.Context, c *feature.Call, _ feature.None) (out userList, err error) {
 	q := c.Query
@@ -55,10 +55,10 @@ func findUsers(_ context.Context, c *feature.Call, _ feature.None) (out userList
 	if err != nil {
 		return out, err
 	}
-	if err := core.CheckText("search", q.Get("search"), 0, core.MaxSearch); err != nil {
+	if err := engine.CheckText("search", q.Get("search"), 0, engine.MaxSearch); err != nil {
 		return out, err
 	}
-	if err := core.ChargeWords(c.Engine, c.Who, len(nameindex.WordsOf(q.Get("search")))); err != nil {
+	if err := engine.ChargeWords(c.Engine, c.Who, len(nameindex.WordsOf(q.Get("search")))); err != nil {
 		return out, err
 	}
 	if !q.Has("member_of") {
@@ -72,13 +72,13 @@ func findUsers(_ context.Context, c *feature.Call, _ feature.None) (out userList
 }
 
 // UsersOf returns the users of the parameter ids whom the caller may see.
-func UsersOf(c *feature.Call, refs []string) ([]core.User, error) {
+func UsersOf(c *feature.Call, refs []string) ([]engine.User, error) {
 	if len(refs) > feature.MaxNamed {
 		return nil, feature.Invalid("ids", "too_long", "too many users in the request")
 	}
-	ids := make([]core.ID, 0, len(refs))
+	ids := make([]engine.ID, 0, len(refs))
 	for _, ref := range refs {
-		id, err := core.ParseID(ref)
+		id, err := engine.ParseID(ref)
 		if err != nil {
 			return nil, feature.Invalid("ids", "malformed", "ids must be a comma-separated list of user ids")
 		}
@@ -89,19 +89,19 @@ func UsersOf(c *feature.Call, refs []string) ([]core.User, error) {
 
 // blockList is what a user blocks, at most 1000.
 type blockList struct {
-	Users []core.User `json:"users"`
-	Rooms []core.ID   `json:"rooms"`
+	Users []engine.User `json:"users"`
+	Rooms []engine.ID   `json:"rooms"`
 }
 
 func listBlocks(_ context.Context, c *feature.Call, _ feature.None) (blockList, error) {
 	users, rooms, err := BlockedBy(c.Engine, c.Who)
-	return blockList{append([]core.User{}, users...), append([]core.ID{}, rooms...)}, err
+	return blockList{append([]engine.User{}, users...), append([]engine.ID{}, rooms...)}, err
 }
 
 func blocking(on bool) func(context.Context, *feature.Call, feature.None) (feature.None, error) {
 	return func(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
 		u, err := c.Engine.FindUserOf(c.Who, c.Path["blocked"])
-		if room, malformed := core.ParseID(c.Path["blocked"]); errors.Is(err, core.ErrNotFound) && malformed == nil {
+		if room, malformed := engine.ParseID(c.Path["blocked"]); errors.Is(err, engine.ErrNotFound) && malformed == nil {
 			u.ID, err = room, nil
 		}
 		if err != nil {
@@ -112,7 +112,7 @@ func blocking(on bool) func(context.Context, *feature.Call, feature.None) (featu
 }
 
 // reactionList is the reactions to a message.
-type reactionList feature.WholeList[core.Reactors]
+type reactionList feature.WholeList[engine.Reactors]
 
 func listReactions(_ context.Context, c *feature.Call, _ feature.None) (reactionList, error) {
 	return feature.All(c.Engine.Reactors(c.Who, c.Room, c.Message))

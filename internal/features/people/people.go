@@ -8,35 +8,35 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // FindPeopleOf is FindPeople among the users whom the caller may see.
-func FindPeopleOf(e *core.Engine, who *core.Identity, text string, limit int) ([]core.User, error) {
+func FindPeopleOf(e *engine.Engine, who *engine.Identity, text string, limit int) ([]engine.User, error) {
 	if !e.Restricted(who) {
 		return FindPeople(e, text, limit)
 	}
-	if err := core.CheckText("search", text, 0, core.MaxSearch); err != nil {
+	if err := engine.CheckText("search", text, 0, engine.MaxSearch); err != nil {
 		return nil, err
 	}
-	words, found := nameindex.WordsOf(text), map[core.ID]core.User{}
+	words, found := nameindex.WordsOf(text), map[engine.ID]engine.User{}
 	if len(words) == 0 {
 		return nil, nil
 	}
 	// The index of all accounts would mostly find strangers, so this reads the caller's rooms.
-	var large []core.ID
-	for after, read := (core.ID{}), 0; read < maxAcquaintances; {
-		rooms, err := e.MembershipsOf(who, after, core.RoomsPage)
+	var large []engine.ID
+	for after, read := (engine.ID{}), 0; read < maxAcquaintances; {
+		rooms, err := e.MembershipsOf(who, after, engine.RoomsPage)
 		if err != nil {
 			return nil, err
 		}
 		for _, m := range rooms {
-			members, err := e.Store().Members(m.Room, core.ID{}, core.PresenceLimit+1)
+			members, err := e.Store().Members(m.Room, engine.ID{}, engine.PresenceLimit+1)
 			if err != nil {
 				return nil, err
 			}
-			if after, read = m.Room, read+len(members); len(members) > core.PresenceLimit {
+			if after, read = m.Room, read+len(members); len(members) > engine.PresenceLimit {
 				large = append(large, m.Room)
 			}
 			for _, m := range members {
@@ -45,13 +45,13 @@ func FindPeopleOf(e *core.Engine, who *core.Identity, text string, limit int) ([
 				}
 			}
 		}
-		if len(rooms) < core.RoomsPage {
+		if len(rooms) < engine.RoomsPage {
 			break
 		}
 	}
 	for _, room := range large {
 		members, err := MembersNamed(e, who, room, text, limit)
-		if err != nil && !errors.Is(err, core.ErrNotFound) {
+		if err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}
 		for _, u := range members {
@@ -66,25 +66,25 @@ func FindPeopleOf(e *core.Engine, who *core.Identity, text string, limit int) ([
 const maxAcquaintances = 20_000
 
 // ranked orders users by username, with the one who has the text as username first.
-func ranked(users map[core.ID]core.User, text string) (ids []core.ID) {
-	exact := core.NormalName(strings.TrimPrefix(text, "@"))
-	order := func(id core.ID) string {
+func ranked(users map[engine.ID]engine.User, text string) (ids []engine.ID) {
+	exact := engine.NormalName(strings.TrimPrefix(text, "@"))
+	order := func(id engine.ID) string {
 		if name := users[id].Username; name != exact {
 			return name
 		}
 		return ""
 	}
-	return slices.SortedFunc(maps.Keys(users), func(a, b core.ID) int { return cmp.Compare(order(a), order(b)) })
+	return slices.SortedFunc(maps.Keys(users), func(a, b engine.ID) int { return cmp.Compare(order(a), order(b)) })
 }
 
 // MembersNamed is FindPeople among the members of a room.
-func MembersNamed(e *core.Engine, who *core.Identity, room core.ID, text string, limit int) ([]core.User, error) {
-	r, _, err := e.Enter(who, room, core.ActRead)
+func MembersNamed(e *engine.Engine, who *engine.Identity, room engine.ID, text string, limit int) ([]engine.User, error) {
+	r, _, err := e.Enter(who, room, engine.ActRead)
 	if err != nil {
 		return nil, err
 	}
-	var ids []core.ID
-	if r.Members <= core.PresenceLimit {
+	var ids []engine.ID
+	if r.Members <= engine.PresenceLimit {
 		ids, err = namedInSmallRoom(e, room, text)
 	} else {
 		ids, err = namedInLargeRoom(e, room, text, limit)
@@ -95,12 +95,12 @@ func MembersNamed(e *core.Engine, who *core.Identity, room core.ID, text string,
 	return e.LoadUsers(ids[:max(0, min(len(ids), limit))], true)
 }
 
-func namedInSmallRoom(e *core.Engine, room core.ID, text string) ([]core.ID, error) {
-	members, err := e.Store().Members(room, core.ID{}, core.PresenceLimit)
+func namedInSmallRoom(e *engine.Engine, room engine.ID, text string) ([]engine.ID, error) {
+	members, err := e.Store().Members(room, engine.ID{}, engine.PresenceLimit)
 	if err != nil {
 		return nil, err
 	}
-	ids := make([]core.ID, len(members))
+	ids := make([]engine.ID, len(members))
 	for i := range members {
 		ids[i] = members[i].ID
 	}
@@ -108,13 +108,13 @@ func namedInSmallRoom(e *core.Engine, room core.ID, text string) ([]core.ID, err
 }
 
 // namedInLargeRoom takes more and more accounts with the name, until enough of them are members.
-func namedInLargeRoom(e *core.Engine, room core.ID, text string, limit int) (members []core.ID, err error) {
+func namedInLargeRoom(e *engine.Engine, room engine.ID, text string, limit int) (members []engine.ID, err error) {
 	for n := max(limit, 1); ; n = min(8*n, nameindex.MaxCandidates) {
 		ids, err := e.IDsNamed(text, n)
 		members = members[:0]
 		for i := 0; err == nil && i < len(ids) && len(members) < limit; i++ {
-			var role core.Role
-			if role, err = e.Store().Role(room, ids[i]); role != core.RoleNone {
+			var role engine.Role
+			if role, err = e.Store().Role(room, ids[i]); role != engine.RoleNone {
 				members = append(members, ids[i])
 			}
 		}
@@ -126,7 +126,7 @@ func namedInLargeRoom(e *core.Engine, room core.ID, text string, limit int) (mem
 
 // FindPeople returns users who can be written to, and whose names have the words of the text, or
 // words that begin with them. The user who has the text as username is the first.
-func FindPeople(e *core.Engine, text string, limit int) ([]core.User, error) {
+func FindPeople(e *engine.Engine, text string, limit int) ([]engine.User, error) {
 	ids, err := e.IDsNamed(text, limit)
 	if err != nil {
 		return nil, err
@@ -135,17 +135,17 @@ func FindPeople(e *core.Engine, text string, limit int) ([]core.User, error) {
 }
 
 // KnownUsers is UsersOf without the users whom app mode hides from the caller.
-func KnownUsers(e *core.Engine, who *core.Identity, ids []core.ID) ([]core.User, error) {
-	return core.Each(ids, func(id core.ID) (core.User, error) {
+func KnownUsers(e *engine.Engine, who *engine.Identity, ids []engine.ID) ([]engine.User, error) {
+	return engine.Each(ids, func(id engine.ID) (engine.User, error) {
 		if err := e.MayKnow(who, id); err != nil {
-			return core.User{}, err
+			return engine.User{}, err
 		}
 		return e.Store().User(id)
 	})
 }
 
 // AuthorsOf lists who wrote some messages, each once, in order of their first message.
-func AuthorsOf(items []core.Message) (users []core.ID) {
+func AuthorsOf(items []engine.Message) (users []engine.ID) {
 	for i := range items {
 		if !slices.Contains(users, items[i].User) {
 			users = append(users, items[i].User)

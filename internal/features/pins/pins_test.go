@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -22,8 +22,8 @@ func must(t *testing.T, err error) {
 }
 
 // openRoom returns a call of the owner of a room that has some messages.
-func openRoom(t *testing.T, messages int) (c *feature.Call, ids []core.ID) {
-	n := enginetest.Open(t, core.Config{})
+func openRoom(t *testing.T, messages int) (c *feature.Call, ids []engine.ID) {
+	n := enginetest.Open(t, engine.Config{})
 	ann := n.AddUser("ann")
 	room := n.AddRoom("tea", ann)
 	for i := range messages {
@@ -32,7 +32,7 @@ func openRoom(t *testing.T, messages int) (c *feature.Call, ids []core.ID) {
 	return &feature.Call{Engine: n.Engine, Who: ann, Room: room}, ids
 }
 
-func set(t *testing.T, c *feature.Call, id core.ID, pinned bool) (err error) {
+func set(t *testing.T, c *feature.Call, id engine.ID, pinned bool) (err error) {
 	if c.Message = id; pinned {
 		_, err = pin(t.Context(), c, feature.None{})
 	} else {
@@ -50,7 +50,7 @@ func TestRepeatingChangesNothing(t *testing.T) {
 		if !c.Engine.Position().Equal(before) {
 			t.Errorf("setting pinned to %v again stored an event", pinned)
 		}
-		if err := set(t, c, c.Room, pinned); !errors.Is(err, core.ErrNotFound) {
+		if err := set(t, c, c.Room, pinned); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("setting pinned to %v for no message: %v", pinned, err)
 		}
 	}
@@ -66,14 +66,14 @@ func TestDeletedMessageMakesRoom(t *testing.T) {
 	}
 	_, err := c.Engine.Delete(t.Context(), c.Who, c.Room, ids[0])
 	must(t, err)
-	if err := set(t, c, ids[0], true); !errors.Is(err, core.ErrNotFound) {
+	if err := set(t, c, ids[0], true); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("pinning a deleted message: %v", err)
 	}
 	must(t, set(t, c, ids[Limit], true))
 
 	l, err := list(t.Context(), c, feature.None{})
 	must(t, err)
-	var got []core.ID
+	var got []engine.ID
 	for _, p := range slices.Backward(l.Items) {
 		got = append(got, p.Message.ID)
 	}

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -24,9 +24,9 @@ type ballot struct {
 
 func (b ballot) lines() []string { return append([]string{b.question}, b.options...) }
 
-var errNoPoll = &core.Error{Code: core.CodeNotFound, Message: "the message is not a poll"}
+var errNoPoll = &engine.Error{Code: engine.CodeNotFound, Message: "the message is not a poll"}
 
-func ballotOf(m core.Message) (ballot, error) {
+func ballotOf(m engine.Message) (ballot, error) {
 	var data struct{ Klatch struct{ Poll string } }
 	_ = json.Unmarshal(m.Data, &data) // any other data is no poll
 	kind, lines := data.Klatch.Poll, strings.Split(m.Body, optionPrefix)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -35,12 +35,12 @@ func (in PollEdit) body(was ballot) (string, error) {
 // edit changes a poll's text, and keeps its votes. It records the new wording first, which has no effect
 // if the edit then fails.
 func edit(ctx context.Context, c *feature.Call, in PollEdit) (none feature.None, err error) {
-	if _, err := c.Engine.Authorize(c.Who, c.Room, core.Right(core.ActEditOwn)); err != nil {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.Right(engine.ActEditOwn)); err != nil {
 		return none, err
 	}
 	m, was, err := read(c)
 	if err != nil || m.User != c.Who.User {
-		return none, core.FirstError(err, core.ErrForbidden)
+		return none, engine.FirstError(err, engine.ErrForbidden)
 	}
 	body, err := in.body(was)
 	if err != nil || body == m.Body {
@@ -57,10 +57,10 @@ func edit(ctx context.Context, c *feature.Call, in PollEdit) (none feature.None,
 }
 
 // keepVotes makes a poll's votes count for its edited message, or returns why they must not.
-func keepVotes(ctx context.Context, c *feature.Call, was ballot, edited core.Message) error {
+func keepVotes(ctx context.Context, c *feature.Call, was ballot, edited engine.Message) error {
 	now, err1 := ballotOf(edited)
 	v, err2 := votesFor(c.Engine, c.OfMessage(), was)
-	switch err := core.FirstError(err1, err2); {
+	switch err := engine.FirstError(err1, err2); {
 	case err != nil:
 		return err
 	case v.closed:
@@ -70,7 +70,7 @@ func keepVotes(ctx context.Context, c *feature.Call, was ballot, edited core.Mes
 		return err
 	}
 	// Also without votes: one may be on its way.
-	err := c.Update(ctx, func(u *core.Update) error { return shareVotes(u, c.OfMessage(), was, now) })
+	err := c.Update(ctx, func(u *engine.Update) error { return shareVotes(u, c.OfMessage(), was, now) })
 	if errors.Is(err, errManyEdits) && v.count(question, nil) == 0 {
 		return nil
 	}
@@ -102,23 +102,23 @@ func checkRewording(v votes, was, now []string) error {
 	return nil
 }
 
-var errFinal = &core.Error{Code: core.CodeConflict, Message: "the poll is closed: its question, options and kind cannot change"}
+var errFinal = &engine.Error{Code: engine.CodeConflict, Message: "the poll is closed: its question, options and kind cannot change"}
 
 // checkEdit keeps the results of a closed poll. An older release, or a node that had not learned of the
 // closing, may have accepted an edit. The votes are still stored then, so it permits the edit that brings them back.
-func checkEdit(e *core.Engine, state core.Reader, before, after core.Message) error {
+func checkEdit(e *engine.Engine, state engine.Reader, before, after engine.Message) error {
 	was, _ := ballotOf(before) // any other message has the empty version
 	now, _ := ballotOf(after)
 	if was.version == now.version {
 		return nil
 	}
-	of := core.RecordOwner{Room: before.Room, Message: before.ID}
+	of := engine.RecordOwner{Room: before.Room, Message: before.ID}
 	if _, closed, err := entries.Get(state, of, closedKey); err != nil || !closed {
 		return err
 	}
 	present, err1 := votesFor(e, of, was)
 	restored, err2 := votesFor(e, of, now)
-	if err := core.FirstError(err1, err2); err != nil || present.count(question, nil) == 0 && restored.count(question, nil) > 0 {
+	if err := engine.FirstError(err1, err2); err != nil || present.count(question, nil) == 0 && restored.count(question, nil) > 0 {
 		return err
 	}
 	return errFinal

@@ -5,19 +5,19 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 const teaPoll = "Tea?\n- green\n- black"
 
-func change(t *testing.T, c *feature.Call, to core.MessageChange) error {
+func change(t *testing.T, c *feature.Call, to engine.MessageChange) error {
 	_, _, err := c.Engine.ChangeMessage(t.Context(), c.Who, c.Room, c.Message, to)
 	return err
 }
 
 func TestClosedPollKeepsItsResults(t *testing.T) {
-	for name, edit := range map[string]core.MessageChange{
+	for name, edit := range map[string]engine.MessageChange{
 		"question": {Body: new("Coffee?\n- green\n- black")}, "no list": {Body: new("Tea?")},
 		"kind": {Data: `{"klatch":{"poll":"multiple"}}`}, "no data": {Data: "null"},
 	} {
@@ -30,18 +30,18 @@ func TestClosedPollKeepsItsResults(t *testing.T) {
 			feature.CheckEdits(ann.Engine) // as an older release
 			must(t, change(t, ann, edit))
 			feature.CheckEdits(ann.Engine, Feature)
-			if err := change(t, ann, core.MessageChange{Body: new("Milk?\n- yes\n- no"), Data: `{"klatch":{"poll":"single"}}`}); !errors.Is(err, errFinal) {
+			if err := change(t, ann, engine.MessageChange{Body: new("Milk?\n- yes\n- no"), Data: `{"klatch":{"poll":"single"}}`}); !errors.Is(err, errFinal) {
 				t.Errorf("an edit that restores no votes: %v", err)
 			}
-			must(t, change(t, ann, core.MessageChange{Body: new(teaPoll), Data: `{"klatch":{"poll":"single"}}`}))
+			must(t, change(t, ann, engine.MessageChange{Body: new(teaPoll), Data: `{"klatch":{"poll":"single"}}`}))
 
 			if err := change(t, ann, edit); !errors.Is(err, errFinal) {
 				t.Errorf("the author's edit: %v", err)
 			}
-			if _, err := ann.Engine.AdminChangeMessage(t.Context(), core.TheOperator, ann.Message, edit); edit.Body == nil && !errors.Is(err, errFinal) {
+			if _, err := ann.Engine.AdminChangeMessage(t.Context(), engine.TheOperator, ann.Message, edit); edit.Body == nil && !errors.Is(err, errFinal) {
 				t.Errorf("the operator's edit: %v", err)
 			}
-			must(t, change(t, ann, core.MessageChange{Data: `{"klatch":{"poll":"single"},"ticket":7}`}))
+			must(t, change(t, ann, engine.MessageChange{Data: `{"klatch":{"poll":"single"},"ticket":7}`}))
 			wantResults(t, bob, "1 voted, green 1*, black 0")
 		})
 	}
@@ -49,13 +49,13 @@ func TestClosedPollKeepsItsResults(t *testing.T) {
 
 func TestStreamedPollClosesOnceItHasEnded(t *testing.T) {
 	ann, _ := openPoll(t, "single")
-	m, _, err := ann.Engine.Post(t.Context(), ann.Who, core.NewMessage{Room: ann.Room, Body: teaPoll, Data: `{"klatch":{"poll":"single"}}`, Stream: true})
+	m, _, err := ann.Engine.Post(t.Context(), ann.Who, engine.NewMessage{Room: ann.Room, Body: teaPoll, Data: `{"klatch":{"poll":"single"}}`, Stream: true})
 	must(t, err)
 	ann.Message = m.ID
 	if _, err := closePoll(t.Context(), ann, feature.None{}); err != errStreaming {
 		t.Errorf("closing an open stream: %v", err)
 	}
-	_, _, err1 := ann.Engine.Finish(t.Context(), ann.Who, ann.Room, m.ID, core.MessageChange{Body: new(teaPoll + "\n- white")}, nil)
+	_, _, err1 := ann.Engine.Finish(t.Context(), ann.Who, ann.Room, m.ID, engine.MessageChange{Body: new(teaPoll + "\n- white")}, nil)
 	_, err2 := closePoll(t.Context(), ann, feature.None{})
 	must(t, errors.Join(err1, err2))
 }
@@ -85,7 +85,7 @@ func TestEditKeepsVotesAndReportsRewording(t *testing.T) {
 
 	state, err := totals(ann.Engine, ann.OfMessage(), "")
 	must(t, err)
-	if got := state(core.BlockSet{bob.Who.User}).(*PollResults); got.Voters != 1 || fmt.Sprint(got.Votes) != "[1 0 0]" {
+	if got := state(engine.BlockSet{bob.Who.User}).(*PollResults); got.Voters != 1 || fmt.Sprint(got.Votes) != "[1 0 0]" {
 		t.Errorf("the totals without a blocked voter: %+v", got)
 	}
 
@@ -93,7 +93,7 @@ func TestEditKeepsVotesAndReportsRewording(t *testing.T) {
 	_, err = closePoll(t.Context(), ann, feature.None{})
 	must(t, err)
 	for _, err := range []error{
-		reword(t, ann, "Lunch!", "soup", "salad", "noodles"), change(t, ann, core.MessageChange{Body: new("Lnuch?\n- soup\n- salad\n- noodles")}),
+		reword(t, ann, "Lunch!", "soup", "salad", "noodles"), change(t, ann, engine.MessageChange{Body: new("Lnuch?\n- soup\n- salad\n- noodles")}),
 	} {
 		if !errors.Is(err, errFinal) {
 			t.Errorf("an edit of the closed poll: %v", err)
@@ -114,11 +114,11 @@ func TestRefusedEdits(t *testing.T) {
 		{"options", "", "room A", "room B", "home\n- park"},
 		{"question", "Where?\n- park", "room A", "room B", "home"},
 	} {
-		if err := reword(t, ann, c[1], c[2:]...); err == nil || core.AsError(err).Fields[0].Field != c[0] {
+		if err := reword(t, ann, c[1], c[2:]...); err == nil || engine.AsError(err).Fields[0].Field != c[0] {
 			t.Errorf("%q: %v", c, err)
 		}
 	}
-	if err := reword(t, bob, "Where!", "room A", "room B", "home"); !errors.Is(err, core.ErrForbidden) {
+	if err := reword(t, bob, "Where!", "room A", "room B", "home"); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("another member's edit: %v", err)
 	}
 	if !ann.Engine.Position().Equal(before) {

@@ -3,26 +3,26 @@ package polls
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // ownVote is a vote in a person's export. It lacks the poll's text, which somebody else may have written.
 type ownVote struct {
-	Room    core.ID `json:"room"`
-	Message core.ID `json:"message"`
-	Options []int   `json:"options"`
+	Room    engine.ID `json:"room"`
+	Message engine.ID `json:"message"`
+	Options []int     `json:"options"`
 }
 
 // personalData looks at every room, as the export of messages does: the user may have left some.
-func personalData(ctx context.Context, e *core.Engine, user core.ID) (any, error) {
+func personalData(ctx context.Context, e *engine.Engine, user engine.ID) (any, error) {
 	votes, key := []ownVote{}, user.String()
-	for after := (core.ID{}); ctx.Err() == nil; {
-		rooms, err := e.Store().Rooms(after, core.MaxPage)
+	for after := (engine.ID{}); ctx.Err() == nil; {
+		rooms, err := e.Store().Rooms(after, engine.MaxPage)
 		if err != nil || len(rooms) == 0 {
 			return votes, err
 		}
 		for _, room := range rooms {
-			list, err := entries.List(e.Store(), core.OfRoom(room))
+			list, err := entries.List(e.Store(), engine.OfRoom(room))
 			if err != nil {
 				return nil, err
 			}

@@ -6,7 +6,7 @@
 //
 // Each user's vote is one record of the message, so votes on different nodes never conflict, and all end
 // with the message. As with reactions, votes are not secret, and those of blocked users are left out when read.
-// Results come from a core.Tally, so their cost does not grow with the votes.
+// Results come from a engine.Tally, so their cost does not grow with the votes.
 //
 // A vote counts for the text that it was cast on, so editing the message sets the votes aside. editPoll keeps
 // them (edits.go, wordings.go): it allows new options and small corrections, and the results say which lines
@@ -21,13 +21,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // entries has the votes by user ID, and an empty one with closedKey if the poll is closed.
-var entries = core.RecordType[PollVote]{
+var entries = engine.RecordType[PollVote]{
 	Name: "message.poll", Owner: lifecycle.Message, Key: lifecycle.Key{lifecycle.Author}, Personal: true, Withheld: []string{"version"},
 }
 
@@ -58,7 +58,7 @@ var Feature = feature.Feature{
 		Errors: feature.Conflict, Handler: feature.Handle(closePoll),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(core.Folded, noticeType, "The results of a poll may have changed: request them again", entries, func(r core.Record[PollVote], _ bool) *PollChanged {
+		feature.Notify(engine.Folded, noticeType, "The results of a poll may have changed: request them again", entries, func(r engine.Record[PollVote], _ bool) *PollChanged {
 			return &PollChanged{noticeType, r.Owner.Room, r.Owner.Message}
 		}).WithState(totals).As(resultsType, "The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users", PollResults{}),
 	},
@@ -72,18 +72,18 @@ type PollVote struct {
 
 // PollChanged names a poll that has received a vote or was closed.
 type PollChanged struct {
-	Type string  `json:"type"` // poll_changed
-	Room core.ID `json:"room"`
-	ID   core.ID `json:"id"`
+	Type string    `json:"type"` // poll_changed
+	Room engine.ID `json:"room"`
+	ID   engine.ID `json:"id"`
 }
 
 var (
-	errClosed    = &core.Error{Code: core.CodeConflict, Message: "the poll is closed"}
-	errEdited    = &core.Error{Code: core.CodeConflict, Message: "the poll has been edited: read it again"}
-	errStreaming = &core.Error{Code: core.CodeConflict, Message: "the text of the poll is still being streamed"}
+	errClosed    = &engine.Error{Code: engine.CodeConflict, Message: "the poll is closed"}
+	errEdited    = &engine.Error{Code: engine.CodeConflict, Message: "the poll has been edited: read it again"}
+	errStreaming = &engine.Error{Code: engine.CodeConflict, Message: "the text of the poll is still being streamed"}
 )
 
-func read(c *feature.Call) (m core.Message, b ballot, err error) {
+func read(c *feature.Call) (m engine.Message, b ballot, err error) {
 	if m, err = c.ReadMessage(); err == nil {
 		b, err = ballotOf(m)
 	}
@@ -91,7 +91,7 @@ func read(c *feature.Call) (m core.Message, b ballot, err error) {
 }
 
 func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None, err error) {
-	if _, err := c.Engine.Authorize(c.Who, c.Room, core.Right(core.ActReact)); err != nil {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.Right(engine.ActReact)); err != nil {
 		return none, err
 	}
 	_, b, err := read(c)
@@ -108,16 +108,16 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 	case len(chosen) > 1 && !b.multiple:
 		return none, feature.Invalid("options", "too_long", "this poll allows one option")
 	}
-	if err := core.AllowFolded(c.Engine, c.Who, c.Room); err != nil {
+	if err := engine.AllowFolded(c.Engine, c.Who, c.Room); err != nil {
 		return none, err
 	}
 	of, key := c.OfMessage(), c.Who.User.String()
 	if _, _, err := tallyOf(c.Engine, of); err != nil { // or the committer might have to build it
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		if _, closed, err := entries.Get(u, of, closedKey); err != nil || closed {
-			return core.FirstError(err, errClosed)
+			return engine.FirstError(err, errClosed)
 		}
 		if len(chosen) == 0 {
 			return entries.Remove(u, of, key)
@@ -135,13 +135,13 @@ func closePoll(ctx context.Context, c *feature.Call, none feature.None) (feature
 	if err == nil {
 		ctx, err = c.AuthorizeAsDeletion(ctx, m, "close_poll")
 	}
-	if err == nil && m.Stream == core.StreamOpen {
+	if err == nil && m.Stream == engine.StreamOpen {
 		err = errStreaming
 	}
 	if err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		if _, closed, err := entries.Get(u, c.OfMessage(), closedKey); err != nil || closed {
 			return err
 		}

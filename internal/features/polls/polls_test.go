@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -23,7 +23,7 @@ func must(t *testing.T, err error) {
 
 // openPoll returns the calls of a poll's author and of another member. Polls before and after it have a vote of the author.
 func openPoll(t *testing.T, kind string) (ann, bob *feature.Call) {
-	return addPoll(t, enginetest.Open(t, core.Config{}), kind)
+	return addPoll(t, enginetest.Open(t, engine.Config{}), kind)
 }
 
 func addPoll(t *testing.T, n *enginetest.Node, kind string) (ann, bob *feature.Call) {
@@ -31,7 +31,7 @@ func addPoll(t *testing.T, n *enginetest.Node, kind string) (ann, bob *feature.C
 	a, b := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("tea", a, b)
 	post := func() *feature.Call {
-		m, _, err := n.Post(t.Context(), a, core.NewMessage{Room: room, Body: "Tea?\n- green\n- black", Data: `{"klatch":{"poll":"` + kind + `"}}`})
+		m, _, err := n.Post(t.Context(), a, engine.NewMessage{Room: room, Body: "Tea?\n- green\n- black", Data: `{"klatch":{"poll":"` + kind + `"}}`})
 		must(t, err)
 		return &feature.Call{Engine: n.Engine, Who: a, Room: room, Message: m.ID}
 	}
@@ -67,7 +67,7 @@ func TestSingleChoice(t *testing.T) {
 	must(t, errors.Join(cast(t, ann, 0), cast(t, bob, 0), cast(t, bob, 1)))
 	before := bob.Engine.Position()
 	for _, invalid := range [][]int{{0, 1}, {2}, {-1}} {
-		if err := cast(t, bob, invalid...); err == nil || core.AsError(err).Code != core.CodeInvalidField {
+		if err := cast(t, bob, invalid...); err == nil || engine.AsError(err).Code != engine.CodeInvalidField {
 			t.Errorf("a vote for %v: %v", invalid, err)
 		}
 	}
@@ -109,14 +109,14 @@ func TestVotesAreExportedUntilThePollIsDeleted(t *testing.T) {
 			t.Errorf("%v, %v; want %v", got, err, want)
 		}
 		_, err := ann.Engine.Delete(t.Context(), ann.Who, ann.Room, ann.Message)
-		must(t, core.IgnoreNotFound(err))
+		must(t, engine.IgnoreNotFound(err))
 	}
 }
 
 // The store of another program may be unable to list the records of one message.
 func TestResultsFromAnotherStore(t *testing.T) {
 	n := enginetest.New(t, "", storage.Options{})
-	n.Start(core.Config{Store: struct{ core.FullStore }{n.Storage}})
+	n.Start(engine.Config{Store: struct{ engine.FullStore }{n.Storage}})
 	ann, _ := addPoll(t, n, "single")
 	wantResults(t, ann, "0 voted, green 0, black 0")
 	must(t, cast(t, ann, 1))
@@ -127,7 +127,7 @@ func FuzzBallot(f *testing.F) {
 	f.Add("Tea?\n- a\n- b", `{"klatch":{"poll":"single"}}`)
 	f.Add(strings.Repeat("\n- a", 11), `{"klatch":{"poll":"multiple"}}`)
 	f.Fuzz(func(t *testing.T, body, data string) {
-		b, err := ballotOf(core.Message{Body: body, Data: []byte(data)})
+		b, err := ballotOf(engine.Message{Body: body, Data: []byte(data)})
 		if err == nil && (len(b.options) < 2 || len(b.options) > maxOptions || b.question+"\n- "+strings.Join(b.options, "\n- ") != body) {
 			t.Errorf("%q is %+v", body, b)
 		}

@@ -3,7 +3,7 @@ package polls
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -23,22 +23,22 @@ type Poll struct {
 
 // PollOption is one answer of a poll.
 type PollOption struct {
-	Text     string      `json:"text"`
-	Votes    int         `json:"votes"`
-	Me       bool        `json:"me"`                 // the reader has chosen it
-	Users    []core.User `json:"users"`              // at most 20 of its voters, in order of id
-	Reworded bool        `json:"reworded,omitempty"` // some have voted in the poll while this option had another text
+	Text     string        `json:"text"`
+	Votes    int           `json:"votes"`
+	Me       bool          `json:"me"`                 // the reader has chosen it
+	Users    []engine.User `json:"users"`              // at most 20 of its voters, in order of id
+	Reworded bool          `json:"reworded,omitempty"` // some have voted in the poll while this option had another text
 }
 
 // PollResults is the totals of a poll, without the votes of users whom the receiver blocks.
 type PollResults struct {
-	Type    string  `json:"type"` // poll_results
-	Room    core.ID `json:"room"`
-	ID      core.ID `json:"id"`
-	Version string  `json:"version"`
-	Closed  bool    `json:"closed"`
-	Voters  int     `json:"voters"`
-	Votes   []int   `json:"votes"` // of each option
+	Type    string    `json:"type"` // poll_results
+	Room    engine.ID `json:"room"`
+	ID      engine.ID `json:"id"`
+	Version string    `json:"version"`
+	Closed  bool      `json:"closed"`
+	Voters  int       `json:"voters"`
+	Votes   []int     `json:"votes"` // of each option
 }
 
 func results(_ context.Context, c *feature.Call, _ feature.None) (Poll, error) {
@@ -68,25 +68,25 @@ func results(_ context.Context, c *feature.Call, _ feature.None) (Poll, error) {
 		earlier = v.beforeRewording(line)
 		p.RewordedSinceVote = p.RewordedSinceVote || earlier.has(question, c.Who.User)
 		p.Options = append(p.Options, PollOption{
-			Text: text, Votes: v.count(line, blocked), Me: v.has(line, c.Who.User), Users: append([]core.User{}, users...),
+			Text: text, Votes: v.count(line, blocked), Me: v.has(line, c.Who.User), Users: append([]engine.User{}, users...),
 			Reworded: earlier.count(question, blocked) > 0,
 		})
 	}
 	return p, nil
 }
 
-func totals(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, error) {
-	m, err := e.Store().Message(of.Room, of.Message, core.ID{})
+func totals(e *engine.Engine, of engine.RecordOwner, _ string) (engine.SubjectState, error) {
+	m, err := e.Store().Message(of.Room, of.Message, engine.ID{})
 	if err != nil {
 		return nil, err
 	}
 	b, err := ballotOf(m)
 	if err != nil {
-		return nil, core.ErrNotFound
+		return nil, engine.ErrNotFound
 	}
 	v, err := votesFor(e, of, b)
 	version, options := b.version, len(b.options)
-	return func(blocked core.BlockSet) any {
+	return func(blocked engine.BlockSet) any {
 		n := &PollResults{resultsType, of.Room, of.Message, version, v.closed, v.count(question, blocked), make([]int, options)}
 		for i := range n.Votes {
 			n.Votes[i] = v.count(1+i, blocked)

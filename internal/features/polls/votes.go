@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // question is the number of a poll's first line, for which every vote counts. The options follow it.
@@ -13,11 +13,11 @@ const question = 0
 // choice names a line in a tally.
 func choice(version string, line int) string { return version + " " + strconv.Itoa(line) }
 
-func tallyOf(e *core.Engine, of core.RecordOwner) (t *core.Tally, closed bool, err error) {
+func tallyOf(e *engine.Engine, of engine.RecordOwner) (t *engine.Tally, closed bool, err error) {
 	if _, closed, err = entries.Get(e.Store(), of, closedKey); err != nil {
 		return nil, false, err
 	}
-	t, err = core.TallyOf(e, entries, of, func(v PollVote) []string {
+	t, err = engine.TallyOf(e, entries, of, func(v PollVote) []string {
 		choices := []string{choice(v.Version, question)}
 		for _, i := range v.Options {
 			choices = append(choices, choice(v.Version, 1+i))
@@ -29,37 +29,37 @@ func tallyOf(e *core.Engine, of core.RecordOwner) (t *core.Tally, closed bool, e
 
 // votes is what counts for a ballot. A user has one vote, so the voters of two wordings never overlap.
 type votes struct {
-	tally   *core.Tally
+	tally   *engine.Tally
 	closed  bool
 	present wording
 	counted []wording
 }
 
-func votesFor(e *core.Engine, of core.RecordOwner, b ballot) (votes, error) {
+func votesFor(e *engine.Engine, of engine.RecordOwner, b ballot) (votes, error) {
 	t, closed, err1 := tallyOf(e, of)
 	present, all, err2 := wordingsOf(e.Store(), of, b)
 	// An edit of the message may have restored a wording that lacks the options of later votes.
 	counted := slices.DeleteFunc(slices.Clone(all), func(w wording) bool { return len(w.Lines) > len(present.Lines) })
-	return votes{t, closed, present, counted}, core.FirstError(err1, err2)
+	return votes{t, closed, present, counted}, engine.FirstError(err1, err2)
 }
 
-func (v votes) count(line int, blocked core.BlockSet) (n int) {
+func (v votes) count(line int, blocked engine.BlockSet) (n int) {
 	for _, w := range v.counted {
 		n += v.tally.Count(choice(w.Version, line), blocked)
 	}
 	return n
 }
 
-func (v votes) has(line int, user core.ID) bool {
+func (v votes) has(line int, user engine.ID) bool {
 	return slices.ContainsFunc(v.counted, func(w wording) bool { return v.tally.Has(choice(w.Version, line), user) })
 }
 
 // first returns at most n voters, in order of ID.
-func (v votes) first(line, n int, blocked core.BlockSet) (users []core.ID) {
+func (v votes) first(line, n int, blocked engine.BlockSet) (users []engine.ID) {
 	for _, w := range v.counted {
 		users = append(users, v.tally.First(choice(w.Version, line), n, blocked)...)
 	}
-	slices.SortFunc(users, core.ID.Compare)
+	slices.SortFunc(users, engine.ID.Compare)
 	return users[:min(n, len(users))]
 }
 

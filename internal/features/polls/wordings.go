@@ -3,13 +3,13 @@ package polls
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // wordings lists the versions of a poll that share their votes. It has no text, so an edit leaves none
 // behind, and it costs one write however many have voted.
-var wordings = core.RecordType[[]wording]{Name: "message.poll-wordings", Owner: lifecycle.Message}
+var wordings = engine.RecordType[[]wording]{Name: "message.poll-wordings", Owner: lifecycle.Message}
 
 const maxWordings = 21 // the first, and 20 edits
 
@@ -21,7 +21,7 @@ type wording struct {
 }
 
 // wordingsOf returns a ballot's wording, and all that share its votes, including itself.
-func wordingsOf(state core.Reader, of core.RecordOwner, b ballot) (own wording, all []wording, err error) {
+func wordingsOf(state engine.Reader, of engine.RecordOwner, b ballot) (own wording, all []wording, err error) {
 	all, _, err = wordings.Get(state, of, "")
 	if i := indexOf(all, b); i >= 0 {
 		return all[i], all, err
@@ -34,10 +34,10 @@ func indexOf(all []wording, b ballot) int {
 	return slices.IndexFunc(all, func(w wording) bool { return w.Version == b.version && len(w.Lines) == 1+len(b.options) })
 }
 
-var errManyEdits = &core.Error{Code: core.CodeConflict, Message: "the poll has been edited too often: post a new one"}
+var errManyEdits = &engine.Error{Code: engine.CodeConflict, Message: "the poll has been edited too often: post a new one"}
 
 // shareVotes makes the votes for one ballot count for another too.
-func shareVotes(u *core.Update, of core.RecordOwner, was, now ballot) error {
+func shareVotes(u *engine.Update, of engine.RecordOwner, was, now ballot) error {
 	own, all, err := wordingsOf(u, of, was)
 	if err != nil || indexOf(all, now) >= 0 {
 		return err

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -27,16 +27,16 @@ var Feature = feature.Feature{
 
 // NodeProblem is something that is wrong now. Its texts are in English, with commands in backticks.
 type NodeProblem struct {
-	Name        string    `json:"name"` // of its kind, such as disk_low
-	Severity    string    `json:"severity" schema:"enum=critical|warning"`
-	Node        string    `json:"node"`            // that has found it
-	Host        string    `json:"host"`            // that node's machine and port
-	Shared      bool      `json:"shared,omitzero"` // it concerns the whole installation, and is listed once
-	Since       core.Time `json:"since"`
-	Title       string    `json:"title"`
-	Detail      string    `json:"detail"` // what the node has observed
-	Consequence string    `json:"consequence"`
-	Remedy      string    `json:"remedy"`
+	Name        string      `json:"name"` // of its kind, such as disk_low
+	Severity    string      `json:"severity" schema:"enum=critical|warning"`
+	Node        string      `json:"node"`            // that has found it
+	Host        string      `json:"host"`            // that node's machine and port
+	Shared      bool        `json:"shared,omitzero"` // it concerns the whole installation, and is listed once
+	Since       engine.Time `json:"since"`
+	Title       string      `json:"title"`
+	Detail      string      `json:"detail"` // what the node has observed
+	Consequence string      `json:"consequence"`
+	Remedy      string      `json:"remedy"`
 }
 
 // Place names the node for people.
@@ -102,9 +102,9 @@ func (m *Monitor) merge(reports map[string]*Report) NodeProblems {
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (NodeProblems, error) {
 	l := NodeProblems{Problems: []NodeProblem{}, Unchecked: []string{}}
-	if m := core.Slot[Monitor](c.Engine).Load(); m != nil {
+	if m := engine.Slot[Monitor](c.Engine).Load(); m != nil {
 		l = m.List()
 	}
-	_, l.Subscribed, _ = subscribers.Get(c.Engine.Store(), core.OfServer, c.Who.User.String()) // a failing disk must not hide the list
+	_, l.Subscribed, _ = subscribers.Get(c.Engine.Store(), engine.OfServer, c.Who.User.String()) // a failing disk must not hide the list
 	return l, nil
 }

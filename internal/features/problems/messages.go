@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -25,17 +25,17 @@ const (
 )
 
 // subscribers have the user as key and value. A subscription grants nothing: each message checks the role.
-var subscribers = core.RecordType[core.ID]{
+var subscribers = engine.RecordType[engine.ID]{
 	Name: "problem.subscriber", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.User}, Refs: lifecycle.Refs{"": lifecycle.User},
 }
 
-var announcements = core.RecordType[announced]{Name: "problem.announced", Owner: lifecycle.Server}
+var announcements = engine.RecordType[announced]{Name: "problem.announced", Owner: lifecycle.Server}
 
 // announced is what the subscribers know.
 type announced struct {
 	Open []openProblem `json:"open"`
 	// Spent advances by messageInterval with each message, and is in the past when the whole burst is available.
-	Spent core.Time `json:"spent,omitzero"`
+	Spent engine.Time `json:"spent,omitzero"`
 }
 
 type openProblem struct {
@@ -50,25 +50,25 @@ type ProblemSubscription struct {
 
 func subscribe(ctx context.Context, c *feature.Call, in ProblemSubscription) (feature.None, error) {
 	user := c.Who.User
-	return feature.None{}, c.Update(ctx, func(u *core.Update) error {
-		_, found, err1 := subscribers.Get(u, core.OfServer, user.String())
-		all, err2 := subscribers.List(u, core.OfServer)
-		state, _, err3 := announcements.Get(u, core.OfServer, "")
+	return feature.None{}, c.Update(ctx, func(u *engine.Update) error {
+		_, found, err1 := subscribers.Get(u, engine.OfServer, user.String())
+		all, err2 := subscribers.List(u, engine.OfServer)
+		state, _, err3 := announcements.Get(u, engine.OfServer, "")
 		switch err := cmp.Or(err1, err2, err3); {
 		case err != nil || found == in.Subscribed:
 			return err
 		case found:
-			return subscribers.Remove(u, core.OfServer, user.String())
+			return subscribers.Remove(u, engine.OfServer, user.String())
 		case user.IsZero():
-			return &core.Error{Code: core.CodeConflict, Message: "the operator has no account that could receive messages"}
+			return &engine.Error{Code: engine.CodeConflict, Message: "the operator has no account that could receive messages"}
 		case len(all) >= maxSubscribers:
-			return &core.Error{Code: core.CodeConflict, Message: "too many administrators get these messages already"}
+			return &engine.Error{Code: engine.CodeConflict, Message: "too many administrators get these messages already"}
 		case len(all) == 0 && len(state.Open) > 0: // nobody has kept it up to date
-			if err := announcements.Set(u, core.OfServer, "", announced{Spent: state.Spent}); err != nil {
+			if err := announcements.Set(u, engine.OfServer, "", announced{Spent: state.Spent}); err != nil {
 				return err
 			}
 		}
-		return subscribers.Set(u, core.OfServer, user.String(), user)
+		return subscribers.Set(u, engine.OfServer, user.String(), user)
 	})
 }
 
@@ -76,11 +76,11 @@ func subscribe(ctx context.Context, c *feature.Call, in ProblemSubscription) (fe
 // After an error the next call tries again.
 func (m *Monitor) Announce(ctx context.Context, now time.Time, writable bool) error {
 	e := m.engine
-	recipients, err := subscribers.List(e.Store(), core.OfServer)
+	recipients, err := subscribers.List(e.Store(), engine.OfServer)
 	if !feature.Elected(e, election, writable && len(recipients) > 0) {
 		return err
 	}
-	before, _, err := announcements.Get(e.Store(), core.OfServer, "")
+	before, _, err := announcements.Get(e.Store(), engine.OfServer, "")
 	if err != nil || before.Spent.Std().Sub(now) > (messageBurst-1)*messageInterval {
 		return err
 	}
@@ -89,21 +89,21 @@ func (m *Monitor) Announce(ctx context.Context, now time.Time, writable bool) er
 		return nil
 	}
 	e.CatchUp(ctx) // the node that was elected before may have sent this. A minority continues: it has much to report
-	if latest, _, err := announcements.Get(e.Store(), core.OfServer, ""); err != nil || latest.Spent != before.Spent {
+	if latest, _, err := announcements.Get(e.Store(), engine.OfServer, ""); err != nil || latest.Spent != before.Spent {
 		return err
 	}
 	if most := e.Config().MaxMessage; len(body) > most {
 		body = strings.ToValidUTF8(body[:most], "")
 	}
 	// A second attempt has the same nonce, also on another node.
-	nonce := core.DerivedID("problems", fmt.Sprint(int64(before.Spent), open)).String()
+	nonce := engine.DerivedID("problems", fmt.Sprint(int64(before.Spent), open)).String()
 	for _, r := range recipients {
-		if err := send(ctx, e, r.Value, core.NewMessage{Body: body, Nonce: nonce}); errors.Is(err, core.ErrUnavailable) {
+		if err := send(ctx, e, r.Value, engine.NewMessage{Body: body, Nonce: nonce}); errors.Is(err, engine.ErrUnavailable) {
 			return err // other errors concern one recipient, such as a former administrator
 		}
 	}
-	spent := max(before.Spent, core.Time(now.UnixMilli())) + core.Time(messageInterval.Milliseconds())
-	_, err = e.Update(ctx, func(u *core.Update) error { return announcements.Set(u, core.OfServer, "", announced{open, spent}) })
+	spent := max(before.Spent, engine.Time(now.UnixMilli())) + engine.Time(messageInterval.Milliseconds())
+	_, err = e.Update(ctx, func(u *engine.Update) error { return announcements.Set(u, engine.OfServer, "", announced{open, spent}) })
 	return err
 }
 
@@ -151,12 +151,12 @@ func (o openProblem) mayPersist(reports map[string]*Report) bool {
 	return false
 }
 
-func send(ctx context.Context, e *core.Engine, user core.ID, message core.NewMessage) (err error) {
-	if err := cmp.Or(e.Administers(&core.Identity{User: user}), e.CheckAccount(user)); err != nil {
+func send(ctx context.Context, e *engine.Engine, user engine.ID, message engine.NewMessage) (err error) {
+	if err := cmp.Or(e.Administers(&engine.Identity{User: user}), e.CheckAccount(user)); err != nil {
 		return err
 	}
 	if message.Room, _, err = rooms.OpenOwn(ctx, e, user, rooms.Alerts); err == nil {
-		_, _, err = e.PostSystem(ctx, core.TheOperator, message)
+		_, _, err = e.PostSystem(ctx, engine.TheOperator, message)
 	}
 	return err
 }

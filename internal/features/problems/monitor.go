@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -30,7 +30,7 @@ type Report struct {
 
 // Monitor has the problems that one node knows of.
 type Monitor struct {
-	engine     *core.Engine
+	engine     *engine.Engine
 	node, host string
 
 	// The caller of Check owns these.
@@ -53,12 +53,12 @@ type watch struct {
 }
 
 // NewMonitor returns the monitor whose list an engine's operations serve. host names the node for people.
-func NewMonitor(e *core.Engine, host string, kinds []feature.Problem) *Monitor {
+func NewMonitor(e *engine.Engine, host string, kinds []feature.Problem) *Monitor {
 	m := &Monitor{engine: e, node: e.Store().Origin().String(), host: host}
 	for _, kind := range kinds {
 		m.watches = append(m.watches, watch{Problem: kind})
 	}
-	core.Slot[Monitor](e).Store(m)
+	engine.Slot[Monitor](e).Store(m)
 	return m
 }
 
@@ -80,7 +80,7 @@ func (m *Monitor) Check(now time.Time) {
 		}
 		if w.listed {
 			report.Problems = append(report.Problems, NodeProblem{
-				Name: w.Name, Severity: Severity(w.Problem), Node: m.node, Host: m.host, Shared: w.Shared, Since: core.Time(w.first.UnixMilli()),
+				Name: w.Name, Severity: Severity(w.Problem), Node: m.node, Host: m.host, Shared: w.Shared, Since: engine.Time(w.first.UnixMilli()),
 				Title: w.Title, Detail: w.detail, Consequence: w.Consequence, Remedy: w.Remedy,
 			})
 		}

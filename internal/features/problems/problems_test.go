@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -17,7 +17,7 @@ import (
 type site struct {
 	*enginetest.Team
 	t       *testing.T
-	admin   *core.Identity
+	admin   *engine.Identity
 	monitor *problems.Monitor
 	now     time.Time
 	detail  string
@@ -33,7 +33,7 @@ func openSite(t *testing.T) *site {
 
 func (s *site) restart() {
 	s.monitor = problems.NewMonitor(s.Engine, "here", []feature.Problem{{
-		Name: "leak", Title: "It leaks", After: 30 * time.Second, Find: func(*core.Engine, time.Time) string { return s.detail },
+		Name: "leak", Title: "It leaks", After: 30 * time.Second, Find: func(*engine.Engine, time.Time) string { return s.detail },
 	}})
 }
 
@@ -47,10 +47,10 @@ func (s *site) pass(d time.Duration, detail string) {
 }
 
 // wantMessages checks how many messages a user has, and a part of the last one.
-func (s *site) wantMessages(who *core.Identity, count int, part string) {
+func (s *site) wantMessages(who *engine.Identity, count int, part string) {
 	s.t.Helper()
-	var last core.Message
-	room, _ := s.Engine.Room(who, core.DerivedID(rooms.Alerts, who.User.String()))
+	var last engine.Message
+	room, _ := s.Engine.Room(who, engine.DerivedID(rooms.Alerts, who.User.String()))
 	if room.Last != nil {
 		last, _ = s.Engine.AnyMessage(room.Last.ID)
 	}

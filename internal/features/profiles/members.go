@@ -3,22 +3,22 @@ package profiles
 import (
 	"cmp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 )
 
 // storedProfile is what the store has of a Person. Every list of members needs a hundred.
 type storedProfile struct {
-	standing core.Standing
-	fields   []core.Record[text]
+	standing engine.Standing
+	fields   []engine.Record[text]
 }
 
-var storedProfiles = core.Derived[storedProfile]{Build: func(e *core.Engine, user core.ID, marks *core.Marks) (storedProfile, error) {
-	marks.Add(e, core.About(core.AboutUser, user, core.ID{}))
-	marks.Add(e, core.About(core.AboutRecords, user, core.ID{}))
+var storedProfiles = engine.Derived[storedProfile]{Build: func(e *engine.Engine, user engine.ID, marks *engine.Marks) (storedProfile, error) {
+	marks.Add(e, engine.About(engine.AboutUser, user, engine.ID{}))
+	marks.Add(e, engine.About(engine.AboutRecords, user, engine.ID{}))
 	standing, err1 := e.Store().Standing(user)
-	fields, err2 := texts.List(e.Store(), core.OfUser(user))
+	fields, err2 := texts.List(e.Store(), engine.OfUser(user))
 	return storedProfile{standing, fields}, cmp.Or(err1, err2)
 }}
 
@@ -26,21 +26,21 @@ var storedProfiles = core.Derived[storedProfile]{Build: func(e *core.Engine, use
 type Stored []storedPerson
 
 type storedPerson struct {
-	user core.User
+	user engine.User
 	storedProfile
 }
 
 // Subject returns the cache tag of a user's profile.
-func Subject(user core.ID) core.Subject { return core.AboutRecordType(user, texts.Name) }
+func Subject(user engine.ID) engine.Subject { return engine.AboutRecordType(user, texts.Name) }
 
 // Load reads the profiles of members. They are valid until a member's AboutUser or Subject changes.
-func Load(e *core.Engine, members []core.Member) (all Stored, err error) {
+func Load(e *engine.Engine, members []engine.Member) (all Stored, err error) {
 	for i := range members {
 		p, err := storedProfiles.Get(e, members[i].ID)
-		if core.IgnoreNotFound(err) != nil {
+		if engine.IgnoreNotFound(err) != nil {
 			return nil, err
 		}
-		if len(p.fields) > 0 || p.standing != (core.Standing{}) {
+		if len(p.fields) > 0 || p.standing != (engine.Standing{}) {
 			all = append(all, storedPerson{members[i].User, p})
 		}
 	}
@@ -51,7 +51,7 @@ func Load(e *core.Engine, members []core.Member) (all Stored, err error) {
 // in listPeople.
 func (s Stored) For(c *feature.Call) ([]Person, error) {
 	all := make([]Person, 0, len(s))
-	if len(s) == 0 || core.ScopeOf(c.Who).HasRooms() {
+	if len(s) == 0 || engine.ScopeOf(c.Who).HasRooms() {
 		return all, nil
 	}
 	blocked, err := c.Engine.BlocksOf(c.Who.User)
@@ -64,7 +64,7 @@ func (s Stored) For(c *feature.Call) ([]Person, error) {
 }
 
 // OfMembers is Load and For.
-func OfMembers(c *feature.Call, members []core.Member) ([]Person, error) {
+func OfMembers(c *feature.Call, members []engine.Member) ([]Person, error) {
 	stored, err := Load(c.Engine, members)
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/lib/timezone"
@@ -29,19 +29,19 @@ const (
 )
 
 var (
-	texts    = core.RecordType[text]{Name: "user.profile", Owner: lifecycle.User, Personal: true} // by field
-	changes  = core.RecordType[changeCount]{Name: "user.profile-changes", Owner: lifecycle.User}
-	outdated = core.RecordType[bool]{Name: "server.profile", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser}}
+	texts    = engine.RecordType[text]{Name: "user.profile", Owner: lifecycle.User, Personal: true} // by field
+	changes  = engine.RecordType[changeCount]{Name: "user.profile-changes", Owner: lifecycle.User}
+	outdated = engine.RecordType[bool]{Name: "server.profile", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser}}
 )
 
 type text struct {
-	Text  string    `json:"text"`
-	Until core.Time `json:"until,omitzero"`
+	Text  string      `json:"text"`
+	Until engine.Time `json:"until,omitzero"`
 }
 
 type changeCount struct {
-	Since core.Time `json:"since"`
-	Count int       `json:"count"`
+	Since engine.Time `json:"since"`
+	Count int         `json:"count"`
 }
 
 // Feature is the feature.
@@ -57,17 +57,17 @@ var Feature = feature.Feature{
 		ID: "changeProfile", Access: feature.Account, Summary: "Change your title, status or time zone",
 		Method: "PATCH", Path: "/me/profile", Example: `{"title":"Designer"}`, Handler: feature.Handle(change),
 	}},
-	Notices: []feature.Notice{feature.Notify(core.Passing, noticeType, "A user has changed their title, status or time zone", outdated, notice).WithState(state)},
+	Notices: []feature.Notice{feature.Notify(engine.Passing, noticeType, "A user has changed their title, status or time zone", outdated, notice).WithState(state)},
 }
 
 // Person is a user with their profile. That is empty if the account is inactive or banned, or the caller blocks it.
 type Person struct {
-	User        core.User `json:"user"`
-	Inactive    bool      `json:"inactive,omitempty"` // the account is disabled or deleted
-	Title       string    `json:"title,omitempty"`
-	Status      string    `json:"status,omitempty"`
-	StatusUntil core.Time `json:"status_until,omitzero"` // when the status ends, without a notice
-	TimeZone    string    `json:"time_zone,omitempty"`
+	User        engine.User `json:"user"`
+	Inactive    bool        `json:"inactive,omitempty"` // the account is disabled or deleted
+	Title       string      `json:"title,omitempty"`
+	Status      string      `json:"status,omitempty"`
+	StatusUntil engine.Time `json:"status_until,omitzero"` // when the status ends, without a notice
+	TimeZone    string      `json:"time_zone,omitempty"`
 }
 
 // PersonList is a page of people.
@@ -77,39 +77,39 @@ const noticeType = "profile_changed"
 
 // ProfileChanged names a user whose profile to load again.
 type ProfileChanged struct {
-	Type string  `json:"type"` // profile_changed
-	User core.ID `json:"user"`
+	Type string    `json:"type"` // profile_changed
+	User engine.ID `json:"user"`
 	// Profile saves watching sessions the request.
 	Profile *ProfileTexts `json:"profile,omitempty"`
 }
 
 // ProfileTexts is what a user says about themselves.
 type ProfileTexts struct {
-	Title       string    `json:"title,omitempty"`
-	Status      string    `json:"status,omitempty"`
-	StatusUntil core.Time `json:"status_until,omitzero"`
-	TimeZone    string    `json:"time_zone,omitempty"`
+	Title       string      `json:"title,omitempty"`
+	Status      string      `json:"status,omitempty"`
+	StatusUntil engine.Time `json:"status_until,omitzero"`
+	TimeZone    string      `json:"time_zone,omitempty"`
 }
 
 // About names the user, so that the core sends guests only their own notice.
-func (n *ProfileChanged) About() core.ID { return n.User }
+func (n *ProfileChanged) About() engine.ID { return n.User }
 
-func notice(r core.Record[bool], _ bool) *ProfileChanged {
-	user, err := core.ParseID(r.Key)
+func notice(r engine.Record[bool], _ bool) *ProfileChanged {
+	user, err := engine.ParseID(r.Key)
 	if err != nil {
 		return nil
 	}
 	return &ProfileChanged{Type: noticeType, User: user}
 }
 
-func state(e *core.Engine, _ core.RecordOwner, key string) (core.SubjectState, error) {
-	user, err := core.ParseID(key)
+func state(e *engine.Engine, _ engine.RecordOwner, key string) (engine.SubjectState, error) {
+	user, err := engine.ParseID(key)
 	if err != nil || e.AppMode() {
-		return nil, core.ErrNotFound
+		return nil, engine.ErrNotFound
 	}
-	p, err := personOf(e, core.User{ID: user}, false)
+	p, err := personOf(e, engine.User{ID: user}, false)
 	n := &ProfileChanged{noticeType, user, &ProfileTexts{p.Title, p.Status, p.StatusUntil, p.TimeZone}}
-	return func(blocked core.BlockSet) any {
+	return func(blocked engine.BlockSet) any {
 		if blocked.Has(user) {
 			return nil
 		}
@@ -126,23 +126,23 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PersonList, error
 		items, err := describe(c, users...)
 		return feature.NewList(items, ""), err
 	}
-	return feature.Page(c, func(after core.ID, n int) (items []Person, next core.ID, err error) {
+	return feature.Page(c, func(after engine.ID, n int) (items []Person, next engine.ID, err error) {
 		if c.Engine.Restricted(c.Who) {
 			return nil, next, nil
 		}
 		ids, err1 := c.Engine.Store().Users(after, n+1)
 		ids, next = feature.PageOfIDs(ids, n)
 		users, err2 := c.Engine.LoadUsers(ids, true)
-		items, err = describe(c, slices.DeleteFunc(users, func(u core.User) bool {
+		items, err = describe(c, slices.DeleteFunc(users, func(u engine.User) bool {
 			_, banned := c.Engine.Bans().OfUser(u.ID)
-			return banned || u.ID == core.SystemUserID
+			return banned || u.ID == engine.SystemUserID
 		})...)
 		return items, next, cmp.Or(err1, err2, err)
 	})
 }
 
 // describe returns users as the caller sees them.
-func describe(c *feature.Call, users ...core.User) (items []Person, err error) {
+func describe(c *feature.Call, users ...engine.User) (items []Person, err error) {
 	blocked, err := c.Engine.BlocksOf(c.Who.User)
 	for _, u := range users {
 		p, err := personOf(c.Engine, u, blocked.Has(u.ID))
@@ -154,7 +154,7 @@ func describe(c *feature.Call, users ...core.User) (items []Person, err error) {
 	return items, err
 }
 
-func personOf(e *core.Engine, u core.User, blocked bool) (Person, error) {
+func personOf(e *engine.Engine, u engine.User, blocked bool) (Person, error) {
 	stored, err := storedProfiles.Get(e, u.ID)
 	if err != nil {
 		return Person{}, err
@@ -162,7 +162,7 @@ func personOf(e *core.Engine, u core.User, blocked bool) (Person, error) {
 	return stored.show(e, u, blocked), nil
 }
 
-func (stored storedProfile) show(e *core.Engine, u core.User, blocked bool) Person {
+func (stored storedProfile) show(e *engine.Engine, u engine.User, blocked bool) Person {
 	standing, fields := stored.standing, stored.fields
 	p := Person{User: u, Inactive: standing.Disabled || standing.Deleted}
 	if _, banned := e.Bans().OfUser(u.ID); banned || p.Inactive || blocked {
@@ -198,9 +198,9 @@ func (in PersonChange) fields(now time.Time) (map[string]text, error) {
 		}
 		t := text{Text: strings.TrimSpace(*value)}
 		if key == "status" && t.Text != "" && life > 0 {
-			t.Until = core.Time(now.Add(life).UnixMilli())
+			t.Until = engine.Time(now.Add(life).UnixMilli())
 		}
-		fields[key], err = t, cmp.Or(err, core.CheckText(key, t.Text, 0, maxText))
+		fields[key], err = t, cmp.Or(err, engine.CheckText(key, t.Text, 0, maxText))
 	}
 	if zone := fields["time_zone"].Text; zone != "" && timezone.Named(zone) == nil {
 		err = feature.Invalid("time_zone", "unknown", fmt.Sprintf("%.60q is not a time zone: write one like Europe/Berlin", zone))
@@ -208,7 +208,7 @@ func (in PersonChange) fields(now time.Time) (map[string]text, error) {
 	return fields, err
 }
 
-var errAppMode = &core.Error{Code: core.CodeForbidden, Message: "in app mode users have no profiles"}
+var errAppMode = &engine.Error{Code: engine.CodeForbidden, Message: "in app mode users have no profiles"}
 
 func change(ctx context.Context, c *feature.Call, in PersonChange) (none feature.None, err error) {
 	if c.Engine.AppMode() { // the notice would name the user to strangers
@@ -218,8 +218,8 @@ func change(ctx context.Context, c *feature.Call, in PersonChange) (none feature
 	if err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
-		owner, changed := core.OfUser(c.Who.User), false
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		owner, changed := engine.OfUser(c.Who.User), false
 		for key, value := range fields {
 			old, _, err := texts.Get(u, owner, key)
 			if err == nil && old != value {
@@ -237,20 +237,20 @@ func change(ctx context.Context, c *feature.Call, in PersonChange) (none feature
 }
 
 // announce notifies all sessions of a change, or refuses it if the user has made too many.
-func announce(u *core.Update, user core.ID) error {
-	count, _, err := changes.Get(u, core.OfUser(user), "")
+func announce(u *engine.Update, user engine.ID) error {
+	count, _, err := changes.Get(u, engine.OfUser(user), "")
 	wait := count.Since.Std().Add(time.Minute).Sub(u.Now().Std())
 	if wait <= 0 {
 		count = changeCount{Since: u.Now()}
 	}
 	if count.Count++; count.Count > changesPerMinute {
-		return &core.Error{Code: core.CodeRateLimited, RetryAfter: wait, Message: "you have changed your profile too often: wait a minute"}
+		return &engine.Error{Code: engine.CodeRateLimited, RetryAfter: wait, Message: "you have changed your profile too often: wait a minute"}
 	}
-	return cmp.Or(err, changes.Set(u, core.OfUser(user), "", count), outdated.Set(u, core.OfServer, user.String(), true))
+	return cmp.Or(err, changes.Set(u, engine.OfUser(user), "", count), outdated.Set(u, engine.OfServer, user.String(), true))
 }
 
-func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
-	fields, err := texts.List(e.Store(), core.OfUser(user))
+func personalData(_ context.Context, e *engine.Engine, user engine.ID) (any, error) {
+	fields, err := texts.List(e.Store(), engine.OfUser(user))
 	data := map[string]string{}
 	for _, f := range fields {
 		data[f.Key] = f.Value.Text

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
@@ -22,12 +22,12 @@ func TestProfiles(t *testing.T) {
 	x.Ahead.Add(int64(2 * time.Minute))
 	x.Shows(enginetest.As(x.Bob), "listPeople", `"title":"Baker","time_zone":"Asia/Tokyo"`, true)
 	for _, bad := range []string{`{"time_zone":"Mars"}`, `{"title":"a\nb"}`, `{"expires_in_s":-1}`, `{"status":"` + strings.Repeat("x", 101) + `"}`} {
-		x.Refused(enginetest.As(x.Ann), "changeProfile", bad, core.CodeInvalidField)
+		x.Refused(enginetest.As(x.Ann), "changeProfile", bad, engine.CodeInvalidField)
 	}
 	for i := range 20 {
 		x.Do(enginetest.As(x.Ann), "changeProfile", fmt.Sprintf(`{"status":"%d"}`, i))
 	}
-	x.Refused(enginetest.As(x.Ann), "changeProfile", `{"status":"more"}`, core.CodeRateLimited)
+	x.Refused(enginetest.As(x.Ann), "changeProfile", `{"status":"more"}`, engine.CodeRateLimited)
 	x.Do(enginetest.Naming(x.Cyd, "ann"), "block", "")
 	x.Shows(enginetest.As(x.Cyd), "listPeople", "Baker", false)
 

@@ -3,7 +3,7 @@ package providers
 import (
 	"cmp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -17,7 +17,7 @@ import (
 //     An unused one has no owner yet, and the administrator has named one by the address.
 //
 // A mistake of the provider must not open an administrator's account. Its owner gets ErrLinkFirst, and no second account.
-func (s *providedSignIn) accountByAddress(b *core.Batch) (none core.ID, _ error) {
+func (s *providedSignIn) accountByAddress(b *engine.Batch) (none engine.ID, _ error) {
 	address, malformed := email.Parse(cmp.Or(s.VerifiedEmail, s.UncheckedEmail))
 	if malformed != nil || s.Refusal != "" && s.invite.ID.IsZero() {
 		return none, nil
@@ -29,14 +29,14 @@ func (s *providedSignIn) accountByAddress(b *core.Batch) (none core.ID, _ error)
 	u, err1 := b.Tx.User(user)
 	phc, _, err2 := b.Tx.Credentials(user)
 	_, linked, err3 := accounts.ProviderLinks.GetOf(b.Tx, user, "")
-	_, ofBackend, err4 := core.AccountSubjects.GetOf(b.Tx, user, "")
+	_, ofBackend, err4 := engine.AccountSubjects.GetOf(b.Tx, user, "")
 	account, err5 := b.Store().Account(user)
 	claimed := phc != "" || account.LastSignIn != 0
-	if err := core.FirstError(err1, err2, err3, err4, core.IgnoreNotFound(err5)); err != nil || linked || ofBackend || claimed && a.Verified == 0 {
+	if err := engine.FirstError(err1, err2, err3, err4, engine.IgnoreNotFound(err5)); err != nil || linked || ofBackend || claimed && a.Verified == 0 {
 		return none, err
 	}
 	if s.VerifiedEmail == "" {
-		return none, &core.Error{Code: core.CodeUnavailable, Message: "an account has this address, and the provider failed to say whether it is verified: sign in again"}
+		return none, &engine.Error{Code: engine.CodeUnavailable, Message: "an account has this address, and the provider failed to say whether it is verified: sign in again"}
 	}
 	if u.Admin() {
 		return none, ErrLinkFirst
@@ -49,16 +49,16 @@ var ErrLinkFirst = &NotAdmittedError{Reason: "an administrator's account has thi
 
 // namedIdentity is the identity, by FirstAccountOf, that has proved an address which an administrator gave the
 // account. A thief cannot have chosen it.
-var namedIdentity = core.RecordType[core.ID]{Name: "provider.named", Owner: lifecycle.User, Refs: lifecycle.Refs{"": lifecycle.Other}}
+var namedIdentity = engine.RecordType[engine.ID]{Name: "provider.named", Owner: lifecycle.User, Refs: lifecycle.Refs{"": lifecycle.Other}}
 
 // admitFirst gives an identity its account: the one with its address, or a new one.
-func (s *providedSignIn) admitFirst(b *core.Batch) error {
+func (s *providedSignIn) admitFirst(b *engine.Batch) error {
 	user, err := s.accountByAddress(b)
 	if err != nil {
 		return err
 	}
 	if user.IsZero() {
-		name := core.UsernameOf(s.Username)
+		name := engine.UsernameOf(s.Username)
 		if err := accounts.CheckReserved(b, name, s.user); err == accounts.ErrNameReserved { // people may choose their name at the provider
 			s.Username = accounts.DistinctName(name, s.user)
 		} else if err != nil {
@@ -73,11 +73,11 @@ func (s *providedSignIn) admitFirst(b *core.Batch) error {
 	if err := s.admitAgain(b); err != nil || s.refused != nil || s.foundBy.Source != email.FromAdmin {
 		return err
 	}
-	return namedIdentity.SetIn(b, core.OfUser(user), "", accounts.FirstAccountOf(s.Issuer, s.Subject))
+	return namedIdentity.SetIn(b, engine.OfUser(user), "", accounts.FirstAccountOf(s.Issuer, s.Subject))
 }
 
 // keepAddress gives the account the address that the provider has verified.
-func (s *providedSignIn) keepAddress(b *core.Batch) error {
+func (s *providedSignIn) keepAddress(b *engine.Batch) error {
 	a, malformed := email.New(s.VerifiedEmail)
 	if malformed != nil {
 		return nil

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -18,22 +18,22 @@ func TestSingleSignOnFindsAccountByAddress(t *testing.T) {
 	x.GiveAddress(x.Root.User, "root", true)
 	for _, c := range []struct {
 		subject, address, refusal string
-		want                      core.ID
+		want                      engine.ID
 	}{
-		{"against the rules", "imported", "another group", core.ID{}},
+		{"against the rules", "imported", "another group", engine.ID{}},
 		{"unclaimed", "Imported", "", imported},
 		{"unclaimed", "renamed", "", imported},
-		{"next holder of the address", "imported", "", core.ID{}},
+		{"next holder of the address", "imported", "", engine.ID{}},
 		{"verified", "ann", "", x.Ann.User},
-		{"unverified, with a password", "bob", "", core.ID{}},
-		{"administrator", "root", "", core.ID{}},
-		{"disabled", "disabled", "", core.ID{}},
+		{"unverified, with a password", "bob", "", engine.ID{}},
+		{"administrator", "root", "", engine.ID{}},
+		{"disabled", "disabled", "", engine.ID{}},
 	} {
 		// InviteOnly refuses everybody who would get a new account.
 		token, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{
 			Issuer: "https://id.example", Subject: c.subject, VerifiedEmail: c.address + "@example.org", Refusal: c.refusal, InviteOnly: true,
 		}, "")
-		if errors.Is(err, core.ErrForbidden) != c.want.IsZero() || !c.want.IsZero() && x.Identify(token).User != c.want {
+		if errors.Is(err, engine.ErrForbidden) != c.want.IsZero() || !c.want.IsZero() && x.Identify(token).User != c.want {
 			t.Errorf("%s: %v, or the wrong account", c.subject, err)
 		}
 	}
@@ -52,7 +52,7 @@ func TestAdministratorGetsNoSecondAccount(t *testing.T) {
 func TestUncheckedAddressMakesNoSecondAccount(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	x.AddUnclaimed("invited")
-	for name, want := range map[string]error{"invited": core.ErrUnavailable, "stranger": nil} {
+	for name, want := range map[string]error{"invited": engine.ErrUnavailable, "stranger": nil} {
 		_, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{Issuer: issuer, Subject: name, Username: name, UncheckedEmail: name + "@example.org"}, "")
 		if !errors.Is(err, want) {
 			t.Errorf("%s: the sign-on returns %v, want %v", name, err, want)

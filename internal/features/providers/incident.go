@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -39,22 +39,22 @@ func (i incident) holds(why cause) bool {
 // loss is the last time that a person lost something, or would have at a sign-on. It counts for one interval,
 // so that an outage that reaches people one by one becomes an incident too.
 type loss struct {
-	At    core.Time `json:"at"`
-	Cause cause     `json:"cause"`
+	At    engine.Time `json:"at"`
+	Cause cause       `json:"cause"`
 }
 
 // approval is an administrator's order to apply the losses of an incident. It covers none that begin later.
 type approval struct {
-	At       core.Time `json:"at"`
-	Incident incident  `json:"incident"`
+	At       engine.Time `json:"at"`
+	Incident incident    `json:"incident"`
 }
 
 func (a approval) covers(l loss) bool { return l.At <= a.At && a.Incident.holds(l.Cause) }
 
 var (
-	incidents = core.RecordType[incident]{Name: "provider.incident", Owner: lifecycle.Server}
-	approvals = core.RecordType[approval]{Name: "provider.approval", Owner: lifecycle.Server}
-	losses    = core.RecordType[loss]{Name: "provider.loss", Owner: lifecycle.User, Personal: true}
+	incidents = engine.RecordType[incident]{Name: "provider.incident", Owner: lifecycle.Server}
+	approvals = engine.RecordType[approval]{Name: "provider.approval", Owner: lifecycle.Server}
+	losses    = engine.RecordType[loss]{Name: "provider.loss", Owner: lifecycle.User, Personal: true}
 )
 
 // causes has each cause, with what it means for the people whom it affects.
@@ -70,19 +70,19 @@ var causes = []struct {
 }
 
 // currentIncident returns what the last sweep has found. Without a Refresher, nothing would end it.
-func currentIncident(e *core.Engine, from core.Reader) (incident, error) {
-	if core.Slot[Refresher](e).Load() == nil {
+func currentIncident(e *engine.Engine, from engine.Reader) (incident, error) {
+	if engine.Slot[Refresher](e).Load() == nil {
 		return incident{}, nil
 	}
-	i, _, err := incidents.Get(from, core.OfServer, "")
+	i, _, err := incidents.Get(from, engine.OfServer, "")
 	return i, err
 }
 
-func (s *providedSignIn) noteLoss(b *core.Batch, why cause) error {
-	if core.Slot[Refresher](s.e).Load() == nil {
+func (s *providedSignIn) noteLoss(b *engine.Batch, why cause) error {
+	if engine.Slot[Refresher](s.e).Load() == nil {
 		return nil
 	}
-	return losses.SetIn(b, core.OfUser(s.user), "", loss{core.Time(s.e.Now().UnixMilli()), why})
+	return losses.SetIn(b, engine.OfUser(s.user), "", loss{engine.Time(s.e.Now().UnixMilli()), why})
 }
 
 // pending returns the loss that an account faces, with the time since which it does. An account that only waits
@@ -158,24 +158,24 @@ func (s *sweep) providerWorks(ctx context.Context) bool {
 
 // noteIncident stores what is held, and audits the beginning and the end of an incident.
 func (s *sweep) noteIncident(ctx context.Context, found incident) error {
-	was, _, err := incidents.Get(s.e.Store(), core.OfServer, "")
+	was, _, err := incidents.Get(s.e.Store(), engine.OfServer, "")
 	if err != nil || slices.Equal(was.Held, found.Held) {
 		return err
 	}
 	if ctx.Err() != nil || !s.leads() {
 		return errNotLeading
 	}
-	_, err = s.e.Write(ctx, func(b *core.Batch) error {
+	_, err = s.e.Write(ctx, func(b *engine.Batch) error {
 		if len(found.Held) == 0 {
-			if err := incidents.RemoveIn(b, core.OfServer, ""); err != nil {
+			if err := incidents.RemoveIn(b, engine.OfServer, ""); err != nil {
 				return err
 			}
-			return core.AuditIn(b, core.AuditEntry{Action: "provider_recovery"})
+			return engine.AuditIn(b, engine.AuditEntry{Action: "provider_recovery"})
 		}
-		if err := incidents.SetIn(b, core.OfServer, "", found); err != nil || len(was.Held) > 0 {
+		if err := incidents.SetIn(b, engine.OfServer, "", found); err != nil || len(was.Held) > 0 {
 			return err
 		}
-		return core.AuditIn(b, core.AuditEntry{Action: "provider_outage"})
+		return engine.AuditIn(b, engine.AuditEntry{Action: "provider_outage"})
 	})
 	return err
 }
@@ -185,19 +185,19 @@ func applyHeld(ctx context.Context, c *feature.Call, _ feature.None) (feature.No
 	if err := e.Administers(c.Who); err != nil {
 		return feature.None{}, err
 	}
-	return c.Done(e.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error {
+	return c.Done(e.Manage(ctx, c.Who, engine.WriteOverhead, func(b *engine.Batch) error {
 		held, err := currentIncident(e, b.Tx)
 		if err != nil {
 			return err
 		}
-		order, _, err := approvals.Get(b.Tx, core.OfServer, "")
+		order, _, err := approvals.Get(b.Tx, engine.OfServer, "")
 		if err != nil {
 			return err
 		}
 		if len(held.Held) > 0 { // otherwise a sweep may still be applying the last order
-			order = approval{core.Time(e.Now().UnixMilli()), held}
+			order = approval{engine.Time(e.Now().UnixMilli()), held}
 		}
-		return approvals.SetIn(b, core.OfServer, "", order)
+		return approvals.SetIn(b, engine.OfServer, "", order)
 	}))
 }
 
@@ -205,7 +205,7 @@ var problems = []feature.Problem{{
 	Name: "provider_changes_held", Title: "Many people would lose access or rights at once", Critical: true, Shared: true,
 	Consequence: "klatch holds these changes, so people who have really left keep their access.",
 	Remedy:      "If the identity provider or its directory is failing, fix it and wait: people recover by themselves. If the changes are right, as after a layoff, run `klatch admin provider apply`.",
-	Find: func(e *core.Engine, _ time.Time) string {
+	Find: func(e *engine.Engine, _ time.Time) string {
 		held, _ := currentIncident(e, e.Store()) // a failing disk is a problem of its own
 		var parts []string
 		for _, c := range causes {

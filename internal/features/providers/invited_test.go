@@ -4,14 +4,14 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-func signOnWith(x *enginetest.Team, subject, address, invite string) core.ID {
+func signOnWith(x *enginetest.Team, subject, address, invite string) engine.ID {
 	x.T.Helper()
 	token, _, err := providers.SignInProvided(x.T.Context(), x.Engine, providers.ProvidedUser{
 		Issuer: "https://id.example", Subject: subject, Username: subject, VerifiedEmail: address, Invite: invite,
@@ -22,19 +22,19 @@ func signOnWith(x *enginetest.Team, subject, address, invite string) core.ID {
 
 func inviteCode(x *enginetest.Team, input string) string {
 	var made struct{ Code string }
-	x.Must(json.Unmarshal([]byte(x.Do(x.Managing(core.ID{}), "adminAddInvite", input)), &made))
+	x.Must(json.Unmarshal([]byte(x.Do(x.Managing(engine.ID{}), "adminAddInvite", input)), &made))
 	return made.Code
 }
 
 func TestProvedAddressIsKept(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	box := enginetest.OpenMailbox(t, x.Engine)
-	has := func(user core.ID, address string) {
+	has := func(user engine.ID, address string) {
 		t.Helper()
 		x.Shows(x.Managing(user), "adminGetEmail", `"email":"`+address+`"`, true)
 		x.Shows(x.Managing(user), "adminGetEmail", `"verified":true`, address != "")
 	}
-	register := func(name, invite string) core.ID {
+	register := func(name, invite string) engine.ID {
 		u, _, _ := x.SignUp(accounts.Registering{Username: name, Password: "password", Invite: invite})
 		return u.ID
 	}
@@ -67,18 +67,18 @@ func TestGuestAcceptsAnotherInvitation(t *testing.T) {
 	to := func(room string) string { return inviteCode(x, `{"guest_rooms":["`+room+`"]}`) }
 	input := func(code string) string { return `{"invite":"` + code + `"}` }
 	one, two := x.AddRoom("one", x.Ann), x.AddRoom("two", x.Ann)
-	gus := enginetest.As(&core.Identity{User: signOnWith(x, "gus", "", to("tea"))})
+	gus := enginetest.As(&engine.Identity{User: signOnWith(x, "gus", "", to("tea"))})
 	x.Do(enginetest.As(x.Ann), "banFromRoom", `{"user":"gus"}`)
 	first, second, banned := to("one"), to("two"), to("tea")
-	x.Refused(enginetest.As(x.Bob), "acceptInvite", input(first), core.CodeConflict)
-	x.Refused(gus, "acceptInvite", input(inviteCode(x, `{}`)), core.CodeConflict)
+	x.Refused(enginetest.As(x.Bob), "acceptInvite", input(first), engine.CodeConflict)
+	x.Refused(gus, "acceptInvite", input(inviteCode(x, `{}`)), engine.CodeConflict)
 	x.Do(gus, "acceptInvite", input(first))
 	signOnWith(x, "gus", "", second)
 	for _, spent := range []string{first, second, "wrong"} {
-		x.Refused(gus, "acceptInvite", input(spent), core.CodeForbidden)
+		x.Refused(gus, "acceptInvite", input(spent), engine.CodeForbidden)
 		x.Do(gus, "acceptInvite", input(banned))
 	}
-	for room, want := range map[core.ID]core.Role{one: core.RoleMember, two: core.RoleMember, x.Tea: core.RoleNone} {
+	for room, want := range map[engine.ID]engine.Role{one: engine.RoleMember, two: engine.RoleMember, x.Tea: engine.RoleNone} {
 		if role, err := x.Store().Role(room, gus.Who.User); role != want {
 			t.Errorf("the role is %v, want %v: %v", role, want, err)
 		}

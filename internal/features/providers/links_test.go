@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -48,7 +50,7 @@ func fromReleasedNode(n *enginetest.API, kind engine.Kind, user engine.ID, paylo
 
 func linkTicket(n *enginetest.API, who *engine.Identity, password string) string {
 	n.T.Helper()
-	ticket, err := n.ProviderLinkTicket(who, password)
+	ticket, err := providers.ProviderLinkTicket(n.Engine, who, password)
 	if err != nil {
 		n.T.Fatal(err)
 	}
@@ -59,18 +61,18 @@ func TestLinkProvided(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	ada, bob, taken := n.AddUser("ada"), n.AddUser("bob"), provided(n, person("taken"))
-	_, err := n.ProviderLinkTicket(ada, "wrong")
+	_, err := providers.ProviderLinkTicket(n.Engine, ada, "wrong")
 	enginetest.Refusal(t, err, engine.CodeForbidden)
-	_, err = n.ProviderLinkTicket(taken, "")
+	_, err = providers.ProviderLinkTicket(n.Engine, taken, "")
 	enginetest.Refusal(t, err, engine.CodeConflict)
-	_, err = n.UnlinkMe(t.Context(), taken, "") // it would lock them out
+	_, err = providers.UnlinkMe(t.Context(), n.Engine, taken, "") // it would lock them out
 	enginetest.Refusal(t, err, engine.CodeConflict)
 
 	ticket := linkTicket(n, ada, "password-ada")
 	if _, err := n.Authenticate(t.Context(), ticket); err == nil {
 		t.Error("the ticket is a session")
 	}
-	_, token, err := n.Login(t.Context(), "ada", "password-ada", "")
+	_, token, err := accounts.Login(t.Context(), n.Engine, "ada", "password-ada", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,18 +81,18 @@ func TestLinkProvided(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, other := range []*engine.Identity{bob, secondDevice} {
-		_, err = n.LinkProvided(t.Context(), other, ticket, person("1"))
+		_, err = providers.LinkProvided(t.Context(), n.Engine, other, ticket, person("1"))
 		enginetest.Refusal(t, err, engine.CodeForbidden)
 	}
-	_, err = n.LinkProvided(t.Context(), ada, token, person("1"))
+	_, err = providers.LinkProvided(t.Context(), n.Engine, ada, token, person("1"))
 	enginetest.Refusal(t, err, engine.CodeForbidden)
-	if _, err = n.LinkProvided(t.Context(), ada, ticket, person("taken")); !errors.Is(err, engine.ErrIdentityTaken) {
+	if _, err = providers.LinkProvided(t.Context(), n.Engine, ada, ticket, person("taken")); !errors.Is(err, providers.ErrIdentityTaken) {
 		t.Errorf("another account's identity: %v", err)
 	}
-	_, err = n.LinkProvided(t.Context(), ada, ticket, engine.ProvidedUser{Issuer: issuer, Subject: "1", Refusal: "no group"})
+	_, err = providers.LinkProvided(t.Context(), n.Engine, ada, ticket, providers.ProvidedUser{Issuer: issuer, Subject: "1", Refusal: "no group"})
 	enginetest.Refusal(t, err, engine.CodeForbidden)
 
-	r, err := n.LinkProvided(t.Context(), ada, ticket, person("1"))
+	r, err := providers.LinkProvided(t.Context(), n.Engine, ada, ticket, person("1"))
 	n.Succeeds(r, err)
 	here, elsewhere := provided(n, person("1")), provided(n, person("1"))
 	other := enginetest.OpenAPI(t)
@@ -99,9 +101,9 @@ func TestLinkProvided(t *testing.T) {
 		t.Error("the link does not open the account on both nodes")
 	}
 
-	_, err = n.UnlinkMe(t.Context(), here, "wrong")
+	_, err = providers.UnlinkMe(t.Context(), n.Engine, here, "wrong")
 	enginetest.Refusal(t, err, engine.CodeForbidden)
-	r, err = n.UnlinkMe(t.Context(), here, "password-ada")
+	r, err = providers.UnlinkMe(t.Context(), n.Engine, here, "password-ada")
 	n.Succeeds(r, err)
 	if n.Refuses(here) || n.Refuses(ada) || !n.Refuses(elsewhere) {
 		t.Errorf("ended: the caller %v, by password %v, by the provider %v", n.Refuses(here), n.Refuses(ada), n.Refuses(elsewhere))
@@ -117,11 +119,11 @@ func TestReleasedSignInsEnd(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	for subject, end := range map[string]func(engine.ID){
 		"refused": func(engine.ID) {
-			notAdmitted(n, engine.ProvidedUser{Issuer: issuer, Subject: "refused", Refusal: "no group"}, "no group")
+			notAdmitted(n, providers.ProvidedUser{Issuer: issuer, Subject: "refused", Refusal: "no group"}, "no group")
 		},
-		"leaving": func(engine.ID) { logout(n, engine.ProvidedLogout{Subject: "leaving", Session: "s"}) },
+		"leaving": func(engine.ID) { logout(n, providers.ProvidedLogout{Subject: "leaving", Session: "s"}) },
 		"unlinked": func(user engine.ID) {
-			r, err := n.UnlinkAccount(t.Context(), engine.TheOperator, user)
+			r, err := providers.UnlinkAccount(t.Context(), n.Engine, engine.TheOperator, user)
 			n.Succeeds(r, err)
 		},
 	} {
@@ -136,14 +138,14 @@ func TestDeletedAccountKeepsOnlyAHashOfItsSubject(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	linked := n.AddUser("ada").User
-	r, err := n.LinkAccount(t.Context(), engine.TheOperator, linked, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
+	r, err := providers.LinkAccount(t.Context(), n.Engine, engine.TheOperator, linked, accounts.ProviderLink{Issuer: issuer, Subject: "linked"})
 	n.Succeeds(r, err)
 	for subject, user := range map[string]engine.ID{"linked": linked, "made": provided(n, person("made")).User} {
 		for range 2 { // a repeat must not hash the hash
-			r, err = n.DeleteAccount(t.Context(), engine.TheOperator, user)
+			r, err = accounts.DeleteAccount(t.Context(), n.Engine, engine.TheOperator, user)
 			n.Succeeds(r, err)
 		}
-		if link, err := n.ProviderLinkOf(engine.TheOperator, user); err != nil || link.Issuer != issuer || link.Subject == subject {
+		if link, err := providers.ProviderLinkOf(n.Engine, engine.TheOperator, user); err != nil || link.Issuer != issuer || link.Subject == subject {
 			t.Errorf("the link of %s is %+v, %v", subject, link, err)
 		}
 		notAdmitted(n, person(subject), "deleted")
@@ -154,23 +156,23 @@ func TestMoveProvider(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	ada := n.AddUser("ada")
-	r, err := n.LinkAccount(t.Context(), engine.TheOperator, ada.User, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
+	r, err := providers.LinkAccount(t.Context(), n.Engine, engine.TheOperator, ada.User, accounts.ProviderLink{Issuer: issuer, Subject: "linked"})
 	n.Succeeds(r, err)
 	want := map[string]engine.ID{"linked": ada.User, "released": releasedAccount(n, "released"), "made": provided(n, person("made")).User}
 	asleep, deleted, hasty := releasedAccount(n, "asleep"), releasedAccount(n, "deleted"), releasedAccount(n, "hasty")
-	r, err = n.DeleteAccount(t.Context(), engine.TheOperator, deleted)
+	r, err = accounts.DeleteAccount(t.Context(), n.Engine, engine.TheOperator, deleted)
 	n.Succeeds(r, err)
-	at := func(issuer, subject string) engine.ProvidedUser {
-		return engine.ProvidedUser{Issuer: issuer, Subject: subject, Username: subject}
+	at := func(issuer, subject string) providers.ProvidedUser {
+		return providers.ProvidedUser{Issuer: issuer, Subject: subject, Username: subject}
 	}
 	second := provided(n, at(newIssuer, "hasty")).User // before the move
 
-	r, err = n.MoveProvider(t.Context(), engine.TheOperator, engine.ProviderMove{From: issuer, To: newIssuer})
+	r, err = providers.MoveProvider(t.Context(), n.Engine, engine.TheOperator, providers.ProviderMove{From: issuer, To: newIssuer})
 	n.Succeeds(r, err)
 	for subject, user := range want {
 		got := provided(n, at(newIssuer, subject)).User
-		link, err := n.ProviderLinkOf(engine.TheOperator, user)
-		if got != user || err != nil || link != (engine.ProviderLink{Issuer: newIssuer, Subject: subject}) {
+		link, err := providers.ProviderLinkOf(n.Engine, engine.TheOperator, user)
+		if got != user || err != nil || link != (accounts.ProviderLink{Issuer: newIssuer, Subject: subject}) {
 			t.Errorf("%s opens %s, not %s, whose link is %+v, %v", subject, got, user, link, err)
 		}
 	}
@@ -178,7 +180,7 @@ func TestMoveProvider(t *testing.T) {
 	if provided(n, at("https://unrelated.example", "asleep")).User == asleep {
 		t.Error("another issuer opens the account")
 	}
-	r, err = n.DeleteAccount(t.Context(), engine.TheOperator, second)
+	r, err = accounts.DeleteAccount(t.Context(), n.Engine, engine.TheOperator, second)
 	n.Succeeds(r, err)
 	if provided(n, at(newIssuer, "hasty")).User != hasty {
 		t.Error("the first account does not open once the second is deleted")
@@ -186,15 +188,15 @@ func TestMoveProvider(t *testing.T) {
 
 	// Moves form chains, and may lead back.
 	const third = "https://third.example"
-	for _, m := range []engine.ProviderMove{{From: newIssuer, To: third}, {From: third, To: issuer}} {
-		r, err = n.MoveProvider(t.Context(), engine.TheOperator, m)
+	for _, m := range []providers.ProviderMove{{From: newIssuer, To: third}, {From: third, To: issuer}} {
+		r, err = providers.MoveProvider(t.Context(), n.Engine, engine.TheOperator, m)
 		n.Succeeds(r, err)
 	}
 	if provided(n, at(third, "asleep")).User != asleep || provided(n, at(issuer, "released")).User != want["released"] {
 		t.Error("a chain of moves loses an account")
 	}
 	for i := 0; err == nil && i < 100; i++ {
-		_, err = n.MoveProvider(t.Context(), engine.TheOperator, engine.ProviderMove{From: fmt.Sprintf("%0200d", i), To: third})
+		_, err = providers.MoveProvider(t.Context(), n.Engine, engine.TheOperator, providers.ProviderMove{From: fmt.Sprintf("%0200d", i), To: third})
 	}
 	enginetest.Refusal(t, err, engine.CodeConflict)
 }
@@ -222,8 +224,8 @@ func TestProviderLinksModel(t *testing.T) {
 					users = append(users, got)
 				}
 			case 1:
-				_, err := n.LinkAccount(t.Context(), engine.TheOperator, user, engine.ProviderLink{Issuer: issuer, Subject: subject})
-				if conflict := taken && holder != user; conflict != errors.Is(err, engine.ErrIdentityTaken) || !conflict && err != nil {
+				_, err := providers.LinkAccount(t.Context(), n.Engine, engine.TheOperator, user, accounts.ProviderLink{Issuer: issuer, Subject: subject})
+				if conflict := taken && holder != user; conflict != errors.Is(err, providers.ErrIdentityTaken) || !conflict && err != nil {
 					t.Fatalf("seed %d, step %d: link %s to %s: %v, with %v", seed, step, subject, user, err, opens)
 				}
 				if err == nil {
@@ -231,7 +233,7 @@ func TestProviderLinksModel(t *testing.T) {
 					opens[subject] = user
 				}
 			case 2:
-				r, err := n.UnlinkAccount(t.Context(), engine.TheOperator, user)
+				r, err := providers.UnlinkAccount(t.Context(), n.Engine, engine.TheOperator, user)
 				n.Succeeds(r, err)
 				unlink(user)
 			}

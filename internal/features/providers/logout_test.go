@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -17,10 +19,10 @@ func inSession(n *enginetest.API, subject, session string) *engine.Identity {
 	return provided(n, p)
 }
 
-func logout(n *enginetest.API, l engine.ProvidedLogout) {
+func logout(n *enginetest.API, l providers.ProvidedLogout) {
 	n.T.Helper()
 	l.Issuer = issuer
-	r, err := n.LogoutProvided(n.T.Context(), l)
+	r, err := providers.LogoutProvided(n.T.Context(), n.Engine, l)
 	n.Succeeds(r, err)
 }
 
@@ -28,22 +30,22 @@ func logout(n *enginetest.API, l engine.ProvidedLogout) {
 func TestLogoutProvided(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		logout engine.ProvidedLogout
+		logout providers.ProvidedLogout
 		ends   []string
 	}{
-		"sid and sub":        {engine.ProvidedLogout{Subject: "ada", Session: "s1"}, []string{"ada 1", "ada 1 again", "ada without sid"}},
-		"sid":                {engine.ProvidedLogout{Session: "s1"}, []string{"ada 1", "ada 1 again"}},
-		"sub":                {engine.ProvidedLogout{Subject: "ada"}, []string{"ada 1", "ada 1 again", "ada 2", "ada without sid", "ada by password"}},
-		"sub, no password":   {engine.ProvidedLogout{Subject: "bob"}, []string{"bob"}},
-		"sid of another sub": {engine.ProvidedLogout{Subject: "bob", Session: "s1"}, nil},
-		"unknown sub":        {engine.ProvidedLogout{Subject: "nobody"}, nil},
-		"unknown sid":        {engine.ProvidedLogout{Session: "s9"}, nil},
-		"neither":            {engine.ProvidedLogout{}, nil},
+		"sid and sub":        {providers.ProvidedLogout{Subject: "ada", Session: "s1"}, []string{"ada 1", "ada 1 again", "ada without sid"}},
+		"sid":                {providers.ProvidedLogout{Session: "s1"}, []string{"ada 1", "ada 1 again"}},
+		"sub":                {providers.ProvidedLogout{Subject: "ada"}, []string{"ada 1", "ada 1 again", "ada 2", "ada without sid", "ada by password"}},
+		"sub, no password":   {providers.ProvidedLogout{Subject: "bob"}, []string{"bob"}},
+		"sid of another sub": {providers.ProvidedLogout{Subject: "bob", Session: "s1"}, nil},
+		"unknown sub":        {providers.ProvidedLogout{Subject: "nobody"}, nil},
+		"unknown sid":        {providers.ProvidedLogout{Session: "s9"}, nil},
+		"neither":            {providers.ProvidedLogout{}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, b := enginetest.OpenAPI(t), enginetest.OpenAPI(t)
 			ada := a.AddUser("ada")
-			r, err := a.LinkAccount(t.Context(), engine.TheOperator, ada.User, engine.ProviderLink{Issuer: issuer, Subject: "ada"})
+			r, err := providers.LinkAccount(t.Context(), a.Engine, engine.TheOperator, ada.User, accounts.ProviderLink{Issuer: issuer, Subject: "ada"})
 			a.Succeeds(r, err)
 			sessions := map[string]*engine.Identity{
 				"ada by password": ada, "ada 1": inSession(a, "ada", "s1"), "ada 1 again": inSession(a, "ada", "s1"),
@@ -72,8 +74,8 @@ func TestLogoutProvidedRepeated(t *testing.T) {
 	t.Parallel()
 	n, now := enginetest.OpenAPI(t), time.Now()
 	provided(n, person("ada"))
-	older := engine.ProvidedLogout{Subject: "ada", ID: "1", IssuedAt: now.Add(-time.Minute)}
-	newer := engine.ProvidedLogout{Subject: "ada", ID: "2", IssuedAt: now}
+	older := providers.ProvidedLogout{Subject: "ada", ID: "1", IssuedAt: now.Add(-time.Minute)}
+	newer := providers.ProvidedLogout{Subject: "ada", ID: "2", IssuedAt: now}
 	logout(n, older)
 	logout(n, newer)
 	again := provided(n, person("ada"))
@@ -98,7 +100,7 @@ func TestLogoutProvidedAmongMany(t *testing.T) {
 			last, session = who, fmt.Sprint(i)
 		}
 	}
-	if logout(n, engine.ProvidedLogout{Session: session}); !n.Refuses(last) {
+	if logout(n, providers.ProvidedLogout{Session: session}); !n.Refuses(last) {
 		t.Error("the session of the last user continues")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -46,8 +46,8 @@ var troubles = []trouble{rejectsAll, failsButOne, losesAll, losesOne, hidesClaim
 
 type employee struct {
 	name           string
-	session, agent *core.Identity // the second is a grant to an MCP client
-	serial         int            // of the newest refresh token
+	session, agent *engine.Identity // the second is a grant to an MCP client
+	serial         int              // of the newest refresh token
 
 	left    time.Time
 	demoted bool      // they left only the group that admits them
@@ -97,12 +97,12 @@ func newCompany(t *testing.T, nodes int, seed uint64) *company {
 	c := &company{t: t, rng: rng, clock: enginetest.NewClock(), rotates: rng.IntN(4) > 0, likeDex: rng.IntN(2) == 0, groupsAtSignOn: rng.IntN(3) == 0}
 	c.refresher = providers.Refresher{Issuer: issuer, Every: every, Ask: c.ask, PrepareNotice: c.prepareNotice}
 	for range nodes {
-		n := enginetest.Open(t, core.Config{Now: c.clock.Now})
-		core.Slot[providers.Refresher](n.Engine).Store(&c.refresher)
+		n := enginetest.Open(t, engine.Config{Now: c.clock.Now})
+		engine.Slot[providers.Refresher](n.Engine).Store(&c.refresher)
 		c.nodes = append(c.nodes, n)
 	}
 	c.nodes[0].AddAdmin("root")
-	c.call(groups.Feature, "adminSetGroup", core.TheOperator, `{"name":"eng","claim":"groups=eng"}`)
+	c.call(groups.Feature, "adminSetGroup", engine.TheOperator, `{"name":"eng","claim":"groups=eng"}`)
 	for range []int{3, 4, 8, 12, 25}[rng.IntN(5)] {
 		c.hire()
 		c.clock.Forward(time.Duration(rng.Int64N(int64(every / 8))))
@@ -120,7 +120,7 @@ func (c *company) node() *enginetest.Node {
 	return n
 }
 
-func (c *company) call(f feature.Feature, id string, who *core.Identity, input string) {
+func (c *company) call(f feature.Feature, id string, who *engine.Identity, input string) {
 	op := f.Operations[slices.IndexFunc(f.Operations, func(op feature.Operation) bool { return op.ID == id })]
 	n := c.node()
 	call := feature.Call{Engine: n.Engine, Who: who, Admin: who.Operator}
@@ -134,7 +134,7 @@ func (c *company) describe(p *employee, groups claimcheck.Result) providers.Prov
 	return providers.WithRefreshToken(user, p.token())
 }
 
-func (c *company) signOn(p *employee) *core.Identity {
+func (c *company) signOn(p *employee) *engine.Identity {
 	p.serial++
 	p.lost, p.expired, p.suspended = time.Time{}, false, false
 	n := c.node()
@@ -148,8 +148,8 @@ func (c *company) hire() {
 	c.people = append(c.people, p)
 	p.agent = c.signOn(p)
 	n := c.node()
-	n.Succeeds(n.Update(c.t.Context(), func(u *core.Update) error {
-		return accounts.Grants.Set(u, core.OfUser(p.agent.User), p.agent.Token.String(), struct{}{})
+	n.Succeeds(n.Update(c.t.Context(), func(u *engine.Update) error {
+		return accounts.Grants.Set(u, engine.OfUser(p.agent.User), p.agent.Token.String(), struct{}{})
 	}))
 	p.session = c.signOn(p)
 	c.call(later.Feature, "addLater", p.session, fmt.Sprintf(`{"kind":"reminder","body":"call home","in_s":%d}`, 1+c.rng.IntN(48*3600)))
@@ -207,7 +207,7 @@ func (c *company) ask(_ context.Context, subject, token string) (providers.Provi
 	return c.describe(p, claimcheck.Has), nil
 }
 
-func (c *company) prepareNotice(_ *core.Engine, user core.ID) (func(context.Context) bool, error) {
+func (c *company) prepareNotice(_ *engine.Engine, user engine.ID) (func(context.Context) bool, error) {
 	p := c.people[slices.IndexFunc(c.people, func(p *employee) bool { return p.session.User == user })]
 	return func(context.Context) bool { p.got++; return true }, nil
 }
@@ -331,7 +331,7 @@ func (c *company) checkNothingIsLost() {
 	for _, p := range c.staff() {
 		notes, _, err := rooms.OpenOwn(c.t.Context(), n.Engine, p.session.User, rooms.Notes)
 		n.Must(err)
-		page, err := n.Store().History(notes, core.Range{Limit: core.MaxPage}, core.ID{})
+		page, err := n.Store().History(notes, engine.Range{Limit: engine.MaxPage}, engine.ID{})
 		if n.Must(err); len(page.Items) != 2 || page.Items[0].Body != "call home" {
 			c.t.Errorf("the notes of %s have %+v, not one reminder", p.name, page.Items)
 		}
@@ -360,7 +360,7 @@ func (c *company) layOff() {
 		c.sweep()
 	}
 	expect(false)
-	c.call(providers.Feature, "adminApplyProviderChanges", core.TheOperator, "")
+	c.call(providers.Feature, "adminApplyProviderChanges", engine.TheOperator, "")
 	c.sweep()
 	expect(true)
 }

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -19,11 +19,11 @@ type ProviderMove struct {
 	To   string `json:"to" schema:"minLength=1,maxLength=255"`   // the new issuer
 }
 
-var providerMoves = core.RecordType[[]ProviderMove]{Name: "provider.moves", Owner: lifecycle.Server}
+var providerMoves = engine.RecordType[[]ProviderMove]{Name: "provider.moves", Owner: lifecycle.Server}
 
 // issuerAndFormer returns an issuer, then all that have moved to it, the nearest first.
-func issuerAndFormer(in core.Reader, issuer string) ([]string, error) {
-	moves, _, err := providerMoves.GetOf(in, core.ID{}, "")
+func issuerAndFormer(in engine.Reader, issuer string) ([]string, error) {
+	moves, _, err := providerMoves.GetOf(in, engine.ID{}, "")
 	issuers := []string{issuer}
 	for i := 0; i < len(issuers); i++ {
 		for _, m := range moves {
@@ -36,47 +36,47 @@ func issuerAndFormer(in core.Reader, issuer string) ([]string, error) {
 }
 
 // ProviderMoves lists the moves, oldest first.
-func ProviderMoves(e *core.Engine, who *core.Identity) ([]ProviderMove, error) {
+func ProviderMoves(e *engine.Engine, who *engine.Identity) ([]ProviderMove, error) {
 	if err := e.Administers(who); err != nil {
 		return nil, err
 	}
-	moves, _, err := providerMoves.GetOf(e.Store(), core.ID{}, "")
+	moves, _, err := providerMoves.GetOf(e.Store(), engine.ID{}, "")
 	return moves, err
 }
 
 // MoveProvider adds a move. It replaces an earlier one with the same From.
-func MoveProvider(ctx context.Context, e *core.Engine, who *core.Identity, m ProviderMove) (core.Receipt, error) {
-	if err := core.FirstError(e.Administers(who), core.CheckText("from", m.From, 1, core.MaxSubject), core.CheckText("to", m.To, 1, core.MaxSubject)); err != nil {
-		return core.Receipt{}, err
+func MoveProvider(ctx context.Context, e *engine.Engine, who *engine.Identity, m ProviderMove) (engine.Receipt, error) {
+	if err := engine.FirstError(e.Administers(who), engine.CheckText("from", m.From, 1, engine.MaxSubject), engine.CheckText("to", m.To, 1, engine.MaxSubject)); err != nil {
+		return engine.Receipt{}, err
 	}
 	if m.From == m.To {
-		return core.Receipt{}, core.InvalidField("to", "malformed", "the two issuers are the same")
+		return engine.Receipt{}, engine.InvalidField("to", "malformed", "the two issuers are the same")
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-		moves, _, err := providerMoves.GetOf(b.Tx, core.ID{}, "")
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		moves, _, err := providerMoves.GetOf(b.Tx, engine.ID{}, "")
 		if err != nil {
 			return err
 		}
 		moves = append(slices.DeleteFunc(moves, func(old ProviderMove) bool { return old.From == m.From }), m)
-		if text, err := json.Marshal(moves); err != nil || len(text) > core.MaxRecordValue {
-			return core.FirstError(err, &core.Error{Code: core.CodeConflict, Message: "there are too many moves: remove an old one first"})
+		if text, err := json.Marshal(moves); err != nil || len(text) > engine.MaxRecordValue {
+			return engine.FirstError(err, &engine.Error{Code: engine.CodeConflict, Message: "there are too many moves: remove an old one first"})
 		}
-		return providerMoves.SetIn(b, core.OfServer, "", moves)
+		return providerMoves.SetIn(b, engine.OfServer, "", moves)
 	})
 }
 
 // RemoveProviderMove removes the move from an issuer. Accounts that have signed in since keep their
 // new link.
-func RemoveProviderMove(ctx context.Context, e *core.Engine, who *core.Identity, from string) (core.Receipt, error) {
-	if err := core.FirstError(e.Administers(who), core.CheckText("from", from, 1, core.MaxSubject)); err != nil {
-		return core.Receipt{}, err
+func RemoveProviderMove(ctx context.Context, e *engine.Engine, who *engine.Identity, from string) (engine.Receipt, error) {
+	if err := engine.FirstError(e.Administers(who), engine.CheckText("from", from, 1, engine.MaxSubject)); err != nil {
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-		moves, _, err := providerMoves.GetOf(b.Tx, core.ID{}, "")
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		moves, _, err := providerMoves.GetOf(b.Tx, engine.ID{}, "")
 		i := slices.IndexFunc(moves, func(m ProviderMove) bool { return m.From == from })
 		if err != nil || i < 0 {
-			return core.FirstError(err, core.ErrNotFound)
+			return engine.FirstError(err, engine.ErrNotFound)
 		}
-		return providerMoves.SetIn(b, core.OfServer, "", slices.Delete(moves, i, i+1))
+		return providerMoves.SetIn(b, engine.OfServer, "", slices.Delete(moves, i, i+1))
 	})
 }

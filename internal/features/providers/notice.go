@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
@@ -12,7 +12,7 @@ const noticeTimeout = 15 * time.Second
 
 // prepareNotice returns a function that tells a user of their suspension: by push, or else by mail. A person whom
 // a sign-on refuses needs neither, because the page tells them.
-func (s *sweep) prepareNotice(user core.ID) (tell func(context.Context)) {
+func (s *sweep) prepareNotice(user engine.ID) (tell func(context.Context)) {
 	push := func(context.Context) bool { return false }
 	if s.PrepareNotice != nil {
 		if send, err := s.PrepareNotice(s.e, user); err == nil {
@@ -33,7 +33,7 @@ func (s *sweep) prepareNotice(user core.ID) (tell func(context.Context)) {
 	}
 }
 
-func mailSuspension(e *core.Engine, user core.ID) error {
+func mailSuspension(e *engine.Engine, user engine.ID) error {
 	if !email.Enabled(e) {
 		return nil
 	}

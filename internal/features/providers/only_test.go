@@ -3,7 +3,7 @@ package providers_test
 import (
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -18,11 +18,11 @@ func TestSingleSignOnOnly(t *testing.T) {
 	_, _, linking := accounts.PasswordLink(x.Engine, x.Root, x.dan.User, 0)
 	_, _, _, setting := accounts.SetPassword(t.Context(), x.Engine, earlier, "password", "")
 	for _, err := range []error{x.login(), registering, linking, setting, accounts.RequestReset(x.Engine, "dan@example.org")} {
-		enginetest.Refusal(t, err, core.CodeForbidden)
+		enginetest.Refusal(t, err, engine.CodeForbidden)
 	}
 	x.Must(x.signOn("second", ""))
 
-	link, _, err := accounts.PasswordLink(x.Engine, core.TheOperator, x.Root.User, 0)
+	link, _, err := accounts.PasswordLink(x.Engine, engine.TheOperator, x.Root.User, 0)
 	x.Must(err)
 	_, token, _, err := accounts.SetPassword(t.Context(), x.Engine, link, "password", "")
 	x.Must(err)

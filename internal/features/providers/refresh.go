@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
@@ -23,7 +23,7 @@ type Refresher struct {
 	Ask func(ctx context.Context, subject, refreshToken string) (ProvidedUser, error)
 	// PrepareNotice finds a user's devices before a suspension signs them out. send tells them of it, and
 	// reports whether it has reached one. The field is optional.
-	PrepareNotice func(e *core.Engine, user core.ID) (send func(context.Context) bool, err error)
+	PrepareNotice func(e *engine.Engine, user engine.ID) (send func(context.Context) bool, err error)
 }
 
 // The errors of Refresher.Ask that have a meaning.
@@ -45,14 +45,14 @@ const (
 
 type grant struct {
 	accounts.ProviderLink
-	Token   string    `json:"token"`
-	Checked core.Time `json:"checked_at"` // when the provider last confirmed the person
+	Token   string      `json:"token"`
+	Checked engine.Time `json:"checked_at"` // when the provider last confirmed the person
 }
 
-var grants = core.RecordType[grant]{Name: "provider.grant", Owner: lifecycle.User, Secret: true}
+var grants = engine.RecordType[grant]{Name: "provider.grant", Owner: lifecycle.User, Secret: true}
 
 func (g grant) fits() bool {
-	return len(g.Token)+len(g.Issuer)+len(g.Subject) <= core.MaxRecordValue-200
+	return len(g.Token)+len(g.Issuer)+len(g.Subject) <= engine.MaxRecordValue-200
 }
 
 // WithRefreshToken returns a person whose sign-in stores a token for the Refresher.
@@ -71,13 +71,13 @@ func UsableRefreshToken(p ProvidedUser) string {
 }
 
 // keepGrant stores what a sign-on leaves for the Refresher.
-func keepGrant(ctx context.Context, e *core.Engine, user core.ID, p ProvidedUser) error {
-	r, owner, identity := core.Slot[Refresher](e).Load(), core.OfUser(user), accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject}
+func keepGrant(ctx context.Context, e *engine.Engine, user engine.ID, p ProvidedUser) error {
+	r, owner, identity := engine.Slot[Refresher](e).Load(), engine.OfUser(user), accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject}
 	if r == nil {
 		return nil
 	}
 	var lasts time.Duration // of a sign-on without a token
-	_, err := e.Update(ctx, func(u *core.Update) error {
+	_, err := e.Update(ctx, func(u *engine.Update) error {
 		if token := UsableRefreshToken(p); token != "" {
 			return cmp.Or(grants.Set(u, owner, "", grant{identity, token, u.Now()}), deadlines.Remove(u, owner, ""))
 		}
@@ -85,7 +85,7 @@ func keepGrant(ctx context.Context, e *core.Engine, user core.ID, p ProvidedUser
 			return err
 		}
 		lasts = signOnLasts * r.Every
-		return deadlines.Set(u, owner, "", deadline{At: u.Now() + core.Time(lasts.Milliseconds()), Cause: causeNoToken, SignedOn: u.Now()})
+		return deadlines.Set(u, owner, "", deadline{At: u.Now() + engine.Time(lasts.Milliseconds()), Cause: causeNoToken, SignedOn: u.Now()})
 	})
 	if err == nil && lasts > 0 {
 		e.Logger().Warn("the provider sent no usable refresh token, so this user must sign on again", "user", user, "within", lasts, "bytes", len(p.refreshToken))
@@ -93,15 +93,15 @@ func keepGrant(ctx context.Context, e *core.Engine, user core.ID, p ProvidedUser
 	return err
 }
 
-func startRefresher(e *core.Engine, r Refresher) (func() error, error) {
-	core.Slot[Refresher](e).Store(&r)
+func startRefresher(e *engine.Engine, r Refresher) (func() error, error) {
+	engine.Slot[Refresher](e).Store(&r)
 	stop := feature.Periodically(e, "provider.refresh", min(r.Every/4, 5*time.Minute), func(ctx context.Context, leads func() bool) {
 		if err := r.Sweep(ctx, e, leads); err != nil && ctx.Err() == nil {
 			e.Logger().Warn("could not refresh users at the identity provider; their access stays as it is", "err", err)
 		}
 	})
 	return func() error {
-		core.Slot[Refresher](e).Store(nil)
+		engine.Slot[Refresher](e).Store(nil)
 		return stop()
 	}, nil
 }
@@ -114,7 +114,7 @@ func (s *sweep) refresh(ctx context.Context, a *watched) error {
 	}
 	if err := s.unchanged(s.e.Store(), a); err != nil {
 		*a = watched{}
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
 	ctx = context.WithoutCancel(ctx) // a node that stops must not lose the next token
 	p, failed := s.ask(ctx, a)
@@ -151,7 +151,7 @@ func (s *sweep) refresh(ctx context.Context, a *watched) error {
 	}
 	if err := s.save(ctx, a, next); err != nil {
 		*a = watched{}
-		return core.IgnoreNotFound(err)
+		return engine.IgnoreNotFound(err)
 	}
 	if failed != nil {
 		return nil
@@ -219,12 +219,12 @@ func (s *sweep) nextDeadline(a *watched, result Result, why cause) deadline {
 
 // save stores an account's token and deadline.
 func (s *sweep) save(ctx context.Context, a *watched, next watched) error {
-	before, owner := *a, core.OfUser(a.user)
+	before, owner := *a, engine.OfUser(a.user)
 	*a = next
 	if next.grant == before.grant && next.deadline == before.deadline {
 		return nil
 	}
-	_, err := s.e.Update(ctx, func(u *core.Update) error {
+	_, err := s.e.Update(ctx, func(u *engine.Update) error {
 		if err := s.unchanged(u, &before); err != nil {
 			return err
 		}
@@ -244,7 +244,7 @@ func (s *sweep) save(ctx context.Context, a *watched, next watched) error {
 // applyGains only logs an error: one account must not keep the others from their check.
 func (s *sweep) applyGains(ctx context.Context, a *watched, person *providedSignIn, access Result) {
 	returns := a.suspended && access == Confirmed
-	_, err := s.write(ctx, a, func(b *core.Batch) error {
+	_, err := s.write(ctx, a, func(b *engine.Batch) error {
 		if err := person.verdict.remember(b); err != nil || access != Confirmed {
 			return err
 		}
@@ -264,8 +264,8 @@ func (s *sweep) applyGains(ctx context.Context, a *watched, person *providedSign
 }
 
 // followRefresh applies the groups, address, role and name of a response, as a sign-on would.
-func (s *providedSignIn) followRefresh(b *core.Batch) error {
-	if err := s.e.CheckAccountIn(b.Tx, s.user); core.Denied(err) || errors.Is(err, core.ErrUnauthorized) {
+func (s *providedSignIn) followRefresh(b *engine.Batch) error {
+	if err := s.e.CheckAccountIn(b.Tx, s.user); engine.Denied(err) || errors.Is(err, engine.ErrUnauthorized) {
 		return nil
 	} else if err != nil {
 		return err

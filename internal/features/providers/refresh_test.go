@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -17,13 +17,13 @@ import (
 // linked is a team with dan, who has a password, an address and an identity.
 type linked struct {
 	*enginetest.Team
-	dan  *core.Identity // the session of the password
-	used []string       // refresh tokens
+	dan  *engine.Identity // the session of the password
+	used []string         // refresh tokens
 }
 
 func newLinked(t *testing.T) *linked {
 	x := &linked{Team: enginetest.NewTeam(t)}
-	core.Slot[providers.Refresher](x.Engine).Store(&providers.Refresher{Issuer: issuer, Every: time.Hour})
+	engine.Slot[providers.Refresher](x.Engine).Store(&providers.Refresher{Issuer: issuer, Every: time.Hour})
 	_, _, x.dan = x.SignUp(accounts.Registering{Username: "dan", Password: "password"})
 	x.GiveAddress(x.dan.User, "dan", true)
 	x.Must(x.signOn("first", ""))
@@ -56,7 +56,7 @@ func (x *linked) sweep(after time.Duration, p providers.ProvidedUser, err error,
 
 func TestRefusalSuspendsThePassword(t *testing.T) {
 	for name, end := range map[string]func(*linked){
-		"sign-on": func(x *linked) { enginetest.Refusal(x.T, x.signOn("", "no group"), core.CodeForbidden) },
+		"sign-on": func(x *linked) { enginetest.Refusal(x.T, x.signOn("", "no group"), engine.CodeForbidden) },
 		"refresh": func(x *linked) { x.Must(x.sweep(2*time.Hour, providers.ProvidedUser{Refusal: "no group"}, nil)) },
 		"revoked": func(x *linked) { x.Must(x.sweep(2*time.Hour, person("dan"), providers.ErrRevoked)) },
 	} {
@@ -64,10 +64,10 @@ func TestRefusalSuspendsThePassword(t *testing.T) {
 			x := newLinked(t)
 			box := enginetest.OpenMailbox(t, x.Engine)
 			_, err := providers.UnlinkMe(t.Context(), x.Engine, x.dan, "password")
-			enginetest.Refusal(t, err, core.CodeConflict)
+			enginetest.Refusal(t, err, engine.CodeConflict)
 			end(x)
 			box.Take() // the notice of the suspension
-			enginetest.Refusal(t, x.login(), core.CodeForbidden)
+			enginetest.Refusal(t, x.login(), engine.CodeForbidden)
 			if ways, err := accounts.Feature.WaysIn(x.Engine, x.Store(), x.dan.User); err != nil || len(ways) != 1 || ways[0].Name == "" {
 				t.Errorf("an administrator sees %+v, %v", ways, err)
 			}
@@ -89,12 +89,12 @@ func TestLastAdministratorKeepsThePassword(t *testing.T) {
 	x := newLinked(t)
 	x.Do(x.Managing(x.dan.User), "adminChangeUser", `{"role":"admin"}`)
 	x.Do(x.Managing(x.Root.User), "adminChangeUser", `{"role":"user"}`)
-	enginetest.Refusal(t, x.signOn("", "no group"), core.CodeForbidden)
+	enginetest.Refusal(t, x.signOn("", "no group"), engine.CodeForbidden)
 	x.Must(x.sweep(time.Hour, person("dan"), providers.ErrRevoked))
 	x.Must(x.login())
-	x.Do(feature.Call{Who: core.TheOperator, Admin: true, User: x.Root.User}, "adminChangeUser", `{"role":"admin"}`)
+	x.Do(feature.Call{Who: engine.TheOperator, Admin: true, User: x.Root.User}, "adminChangeUser", `{"role":"admin"}`)
 	x.Must(x.sweep(time.Hour, person("dan"), providers.ErrRevoked))
-	enginetest.Refusal(t, x.login(), core.CodeForbidden)
+	enginetest.Refusal(t, x.login(), engine.CodeForbidden)
 }
 
 func TestRefreshKeepsTheLatestToken(t *testing.T) {

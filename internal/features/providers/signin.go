@@ -5,7 +5,7 @@ import (
 	"errors"
 	"maps"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -57,18 +57,18 @@ type NotAdmittedError struct {
 
 func (e *NotAdmittedError) Error() string {
 	if e.Invite != nil {
-		return e.Reason + ", and " + core.AsError(e.Invite).Message
+		return e.Reason + ", and " + engine.AsError(e.Invite).Message
 	}
 	return e.Reason
 }
 
 // Unwrap returns ErrForbidden.
-func (e *NotAdmittedError) Unwrap() error { return core.ErrForbidden }
+func (e *NotAdmittedError) Unwrap() error { return engine.ErrForbidden }
 
 // These records of a user are flags. They are apart from the link, so that a sign-in on a node that
 // is behind cannot undo an administrator's change of the link.
 var (
-	providerGuest = core.RecordType[bool]{Name: "provider.guest", Owner: lifecycle.User, Personal: true} // an invitation admitted the account against the rules
+	providerGuest = engine.RecordType[bool]{Name: "provider.guest", Owner: lifecycle.User, Personal: true} // an invitation admitted the account against the rules
 )
 
 // SignInProvided signs in the user of an identity provider, and creates the account at the first
@@ -77,18 +77,18 @@ var (
 //
 // A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
 // before. If they have an account, it is suspended, and loses the role that the provider granted.
-func SignInProvided(ctx context.Context, e *core.Engine, p ProvidedUser, agent string) (token string, r core.Receipt, err error) {
+func SignInProvided(ctx context.Context, e *engine.Engine, p ProvidedUser, agent string) (token string, r engine.Receipt, err error) {
 	if err := checkIdentity(p.Issuer, p.Subject); err != nil {
-		return "", core.Receipt{}, err
+		return "", engine.Receipt{}, err
 	}
 	s := providedSignIn{e: e, ProvidedUser: p, agent: agent}
 	if p.Invite != "" {
 		s.invite, err = invites.OpenInvite(ctx, e, p.Invite)
-		if errors.Is(err, core.ErrNotCaughtUp) {
-			return "", core.Receipt{}, err
+		if errors.Is(err, engine.ErrNotCaughtUp) {
+			return "", engine.Receipt{}, err
 		}
 		if err != nil {
-			s.invite, s.inviteErr = core.Claims{}, &core.Error{Code: core.CodeForbidden, Message: "the invite is not valid or has expired", Err: err}
+			s.invite, s.inviteErr = engine.Claims{}, &engine.Error{Code: engine.CodeForbidden, Message: "the invite is not valid or has expired", Err: err}
 		}
 	}
 	if r, err = e.Write(ctx, s.prepare); err != nil {
@@ -111,26 +111,26 @@ func SignInProvided(ctx context.Context, e *core.Engine, p ProvidedUser, agent s
 // providedSignIn is the state of one SignInProvided.
 type providedSignIn struct {
 	ProvidedUser
-	e         *core.Engine
+	e         *engine.Engine
 	agent     string
-	invite    core.Claims // zero: there is none, or inviteErr says why it is invalid
+	invite    engine.Claims // zero: there is none, or inviteErr says why it is invalid
 	inviteErr error
 
 	verdict     verdict
 	keepsRights bool // the person stays in their groups and keeps their role, whatever the verdict
 
-	user      core.ID
-	session   core.Claims
+	user      engine.ID
+	session   engine.Claims
 	refused   error // not returned by prepare, because a refusal has events of its own
 	keptAdmin bool
 	suspended bool
 	foundBy   email.Address // has led to an existing account
 }
 
-func (s *providedSignIn) prepare(b *core.Batch) error {
-	err := core.FirstError(invites.CheckUnused(b.Tx, s.invite), invites.CheckInviter(s.e, b.Tx, s.invite))
-	if errors.Is(err, core.ErrForbidden) {
-		s.invite, s.inviteErr = core.Claims{}, err
+func (s *providedSignIn) prepare(b *engine.Batch) error {
+	err := engine.FirstError(invites.CheckUnused(b.Tx, s.invite), invites.CheckInviter(s.e, b.Tx, s.invite))
+	if errors.Is(err, engine.ErrForbidden) {
+		s.invite, s.inviteErr = engine.Claims{}, err
 	} else if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (s *providedSignIn) prepare(b *core.Batch) error {
 	if err := link(b, s.user, s.Issuer, s.Subject); err != nil {
 		return err
 	}
-	if err := core.FirstError(s.applyRole(b), s.applyName(b)); err != nil {
+	if err := engine.FirstError(s.applyRole(b), s.applyName(b)); err != nil {
 		return err
 	}
 	if s.session, err = accounts.NewSession(s.e, b.Tx, s.user, providedToken(b.Stamp(), s.Issuer, s.Session)); err != nil {
@@ -174,8 +174,8 @@ func (s *providedSignIn) prepare(b *core.Batch) error {
 }
 
 // admitNew creates an account. Like Register, it uses up an invitation even if none is needed.
-func (s *providedSignIn) admitNew(b *core.Batch) error {
-	name := core.ShownText(s.DisplayName, core.MaxDisplayName)
+func (s *providedSignIn) admitNew(b *engine.Batch) error {
+	name := engine.ShownText(s.DisplayName, engine.MaxDisplayName)
 	switch {
 	case !s.invite.ID.IsZero():
 		return s.createInvited(b, name)
@@ -187,12 +187,12 @@ func (s *providedSignIn) admitNew(b *core.Batch) error {
 	return b.CreateExternal(s.user, s.Username, name)
 }
 
-func (s *providedSignIn) createInvited(b *core.Batch, displayName string) error {
-	p := &core.UserCreated{Username: core.UsernameOf(s.Username), DisplayName: displayName}
+func (s *providedSignIn) createInvited(b *engine.Batch, displayName string) error {
+	p := &engine.UserCreated{Username: engine.UsernameOf(s.Username), DisplayName: displayName}
 	if s.invite.Uses < 2 {
 		p.Invite = s.invite.ID // marks it as used
 	}
-	if err := b.Append(&core.Event{Kind: core.KindUserCreated, User: s.user, Payload: p}); err != nil {
+	if err := b.Append(&engine.Event{Kind: engine.KindUserCreated, User: s.user, Payload: p}); err != nil {
 		return err
 	}
 	if err := s.keepAddress(b); err != nil { // in place of the invitation's, which may be a private one
@@ -205,21 +205,21 @@ func (s *providedSignIn) createInvited(b *core.Batch, displayName string) error 
 }
 
 // admitAgain checks an existing account. It uses an invitation only if that changes something.
-func (s *providedSignIn) admitAgain(b *core.Batch) error {
+func (s *providedSignIn) admitAgain(b *engine.Batch) error {
 	switch err := s.e.CheckAccountIn(unsuspended{b.Tx}, s.user); {
-	case errors.Is(err, core.ErrUnauthorized), errors.Is(err, core.ErrForbidden):
+	case errors.Is(err, engine.ErrUnauthorized), errors.Is(err, engine.ErrForbidden):
 		return &NotAdmittedError{Reason: "the account " + s.user.String() + " is disabled, deleted or banned"}
 	case err != nil:
 		return err
 	}
 	u, err1 := b.Tx.User(s.user)
 	guest, _, err2 := providerGuest.GetOf(b.Tx, s.user, "")
-	if err := core.FirstError(err1, err2); err != nil {
+	if err := engine.FirstError(err1, err2); err != nil {
 		return err
 	}
 	// A sign-in never promotes a guest, and an invitation for guests lets no former member back in.
-	if isGuest := u.Role == core.RoleGuest; isGuest && s.invite.Admin || !isGuest && invites.ForGuest(s.invite) {
-		s.invite, s.inviteErr = core.Claims{}, &core.Error{Code: core.CodeForbidden, Message: "the invite is for another role than the account has"}
+	if isGuest := u.Role == engine.RoleGuest; isGuest && s.invite.Admin || !isGuest && invites.ForGuest(s.invite) {
+		s.invite, s.inviteErr = engine.Claims{}, &engine.Error{Code: engine.CodeForbidden, Message: "the invite is for another role than the account has"}
 	}
 	joined, err := invites.JoinRooms(b, s.user, s.invite)
 	if err != nil {
@@ -229,7 +229,7 @@ func (s *providedSignIn) admitAgain(b *core.Batch) error {
 	switch {
 	case !s.invite.ID.IsZero() && (!admitted || len(joined) > 0 || s.invite.Admin && !u.Admin()):
 		if s.invite.Uses < 2 { // only the creation of an account can mark it as used
-			if err := accounts.Revoke(b, core.ID{}, s.invite.ID, core.Time(s.invite.Expires.UnixMilli())); err != nil {
+			if err := accounts.Revoke(b, engine.ID{}, s.invite.ID, engine.Time(s.invite.Expires.UnixMilli())); err != nil {
 				return err
 			}
 		}
@@ -242,13 +242,13 @@ func (s *providedSignIn) admitAgain(b *core.Batch) error {
 }
 
 // welcome reinstates an admitted person, and applies their groups.
-func (s *providedSignIn) welcome(b *core.Batch) error {
+func (s *providedSignIn) welcome(b *engine.Batch) error {
 	st, err := b.Tx.Standing(s.user)
-	if core.IgnoreNotFound(err) != nil {
+	if engine.IgnoreNotFound(err) != nil {
 		return err
 	}
 	if st.Suspended { // the provider did not confirm this token
-		if err := grants.RemoveIn(b, core.OfUser(s.user), ""); err != nil {
+		if err := grants.RemoveIn(b, engine.OfUser(s.user), ""); err != nil {
 			return err
 		}
 	}
@@ -273,7 +273,7 @@ func (s *providedSignIn) welcome(b *core.Batch) error {
 }
 
 // turnAway suspends the account of a person who gets no session, if the claims refuse them and few others.
-func (s *providedSignIn) turnAway(b *core.Batch) error {
+func (s *providedSignIn) turnAway(b *engine.Batch) error {
 	if result, _ := s.verdict.access(nil); result != Refused {
 		return nil
 	}
@@ -291,7 +291,7 @@ func (s *providedSignIn) turnAway(b *core.Batch) error {
 		}
 	}
 	// Some providers repeat the claims of the sign-on at each refresh, which would undo the suspension.
-	if err := grants.RemoveIn(b, core.OfUser(s.user), ""); err != nil {
+	if err := grants.RemoveIn(b, engine.OfUser(s.user), ""); err != nil {
 		return err
 	}
 	if err := s.suspend(b, causeRules); err != nil {
@@ -302,7 +302,7 @@ func (s *providedSignIn) turnAway(b *core.Batch) error {
 }
 
 // applyGroups follows the claims. A person who is not admitted only leaves.
-func (s *providedSignIn) applyGroups(b *core.Batch) error {
+func (s *providedSignIn) applyGroups(b *engine.Batch) error {
 	results := s.verdict.claims
 	if s.keepsRights {
 		results = maps.Clone(results)
@@ -314,35 +314,35 @@ func (s *providedSignIn) applyGroups(b *core.Batch) error {
 	return groups.Follow(s.e, b, s.user, results, s.refused == nil)
 }
 
-func (s *providedSignIn) audit(b *core.Batch, action string) error {
-	return core.AuditIn(b, core.AuditEntry{Action: action, User: s.user})
+func (s *providedSignIn) audit(b *engine.Batch, action string) error {
+	return engine.AuditIn(b, engine.AuditEntry{Action: action, User: s.user})
 }
 
 // acceptInvite counts an invitation for several people, and gives the account what it promises.
-func (s *providedSignIn) acceptInvite(b *core.Batch) (err error) {
+func (s *providedSignIn) acceptInvite(b *engine.Batch) (err error) {
 	if s.invite.Uses > 1 {
 		err = invites.TakeInvite(b, s.user, s.invite.ID)
 	}
 	if err == nil && s.Refusal != "" {
-		err = providerGuest.SetIn(b, core.OfUser(s.user), "", true)
+		err = providerGuest.SetIn(b, engine.OfUser(s.user), "", true)
 	}
 	if err != nil || !s.invite.Admin {
 		return err
 	}
-	if err := accounts.ProviderAdmin.RemoveIn(b, core.OfUser(s.user), ""); err != nil {
+	if err := accounts.ProviderAdmin.RemoveIn(b, engine.OfUser(s.user), ""); err != nil {
 		return err
 	}
 	return appoint(s.e, b, s.user)
 }
 
 // applyName follows the provider's name for a person who may not choose theirs.
-func (s *providedSignIn) applyName(b *core.Batch) error {
+func (s *providedSignIn) applyName(b *engine.Batch) error {
 	if err := accounts.CheckRule(b.Tx, s.user, accounts.RuleChooseName); err != accounts.ErrRule {
 		return err
 	}
-	name := core.ShownText(s.DisplayName, core.MaxDisplayName)
+	name := engine.ShownText(s.DisplayName, engine.MaxDisplayName)
 	if u, err := b.Tx.User(s.user); err != nil || name == "" || name == u.DisplayName {
 		return err
 	}
-	return b.Append(&core.Event{Kind: core.KindUserUpdated, User: s.user, Payload: &core.UserUpdated{DisplayName: &name}})
+	return b.Append(&engine.Event{Kind: engine.KindUserUpdated, User: s.user, Payload: &engine.UserUpdated{DisplayName: &name}})
 }

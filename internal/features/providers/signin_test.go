@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -18,14 +21,14 @@ func TestProvidedUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	seen := map[engine.ID]string{}
-	for _, p := range []engine.ProvidedUser{
+	for _, p := range []providers.ProvidedUser{
 		{Issuer: "https://a.example", Subject: "1", Username: "ada", DisplayName: "Ada"},
 		{Issuer: "https://a.example", Subject: "2", Username: "ada"},
 		{Issuer: "https://b.example", Subject: "1", Username: "Ada@example.org"},
 	} {
 		var first *engine.Identity
 		for range 2 {
-			token, _, err := n.SignInProvided(t.Context(), p, "a browser")
+			token, _, err := providers.SignInProvided(t.Context(), n.Engine, p, "a browser")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -47,7 +50,7 @@ func TestProvidedUsers(t *testing.T) {
 		}
 		seen[first.User] = p.Issuer + " " + p.Subject
 	}
-	_, _, err := n.SignInProvided(t.Context(), engine.ProvidedUser{Issuer: "https://a.example", Username: "ada"}, "")
+	_, _, err := providers.SignInProvided(t.Context(), n.Engine, providers.ProvidedUser{Issuer: "https://a.example", Username: "ada"}, "")
 	enginetest.Refusal(t, err, engine.CodeInvalidField)
 }
 
@@ -56,14 +59,14 @@ const (
 	newIssuer = "https://sso.example"
 )
 
-func person(subject string) engine.ProvidedUser {
-	return engine.ProvidedUser{Issuer: issuer, Subject: subject, Username: subject}
+func person(subject string) providers.ProvidedUser {
+	return providers.ProvidedUser{Issuer: issuer, Subject: subject, Username: subject}
 }
 
 // provided signs in a person who must be admitted.
-func provided(n *enginetest.API, p engine.ProvidedUser) *engine.Identity {
+func provided(n *enginetest.API, p providers.ProvidedUser) *engine.Identity {
 	n.T.Helper()
-	token, _, err := n.SignInProvided(n.T.Context(), p, "")
+	token, _, err := providers.SignInProvided(n.T.Context(), n.Engine, p, "")
 	if err != nil {
 		n.T.Fatalf("%+v: %v", p, err)
 	}
@@ -74,17 +77,17 @@ func provided(n *enginetest.API, p engine.ProvidedUser) *engine.Identity {
 	return who
 }
 
-func notAdmitted(n *enginetest.API, p engine.ProvidedUser, reason string) {
+func notAdmitted(n *enginetest.API, p providers.ProvidedUser, reason string) {
 	n.T.Helper()
-	token, _, err := n.SignInProvided(n.T.Context(), p, "")
-	if refused := (*engine.NotAdmittedError)(nil); token != "" || !errors.As(err, &refused) || !strings.Contains(err.Error(), reason) {
+	token, _, err := providers.SignInProvided(n.T.Context(), n.Engine, p, "")
+	if refused := (*providers.NotAdmittedError)(nil); token != "" || !errors.As(err, &refused) || !strings.Contains(err.Error(), reason) {
 		n.T.Fatalf("%+v: %v, want a refusal with %q", p, err, reason)
 	}
 }
 
-func invitation(n *enginetest.API, i engine.NewInvite) string {
+func invitation(n *enginetest.API, i invites.NewInvite) string {
 	n.T.Helper()
-	token, _, r, err := n.Invite(n.T.Context(), engine.TheOperator, i)
+	token, _, r, err := invites.Invite(n.T.Context(), n.Engine, engine.TheOperator, i)
 	n.Succeeds(r, err)
 	return token
 }
@@ -108,9 +111,9 @@ func TestProvidedAdmission(t *testing.T) {
 	guest.Invite = "nonsense"
 	notAdmitted(n, guest, "wrong domain, and the invite is not valid")
 
-	guest.Invite = invitation(n, engine.NewInvite{})
+	guest.Invite = invitation(n, invites.NewInvite{})
 	first := provided(n, guest)
-	if list, err := n.Invites(engine.TheOperator); err != nil || !list[0].Used {
+	if list, err := invites.List(n.Engine, engine.TheOperator); err != nil || !list[0].Used {
 		t.Errorf("the invitation is %+v, %v", list, err)
 	}
 	second := guest
@@ -122,14 +125,14 @@ func TestProvidedAdmission(t *testing.T) {
 
 	// An invitation that was not needed does not exempt from the rules.
 	staff := person("staff")
-	staff.Invite = invitation(n, engine.NewInvite{})
+	staff.Invite = invitation(n, invites.NewInvite{})
 	session := provided(n, staff)
 	staff.Refusal = "no group"
 	notAdmitted(n, staff, "no group, and the invite has been used")
 	if !n.Refuses(session) {
 		t.Error("the session of a refused account continues")
 	}
-	staff.Invite = invitation(n, engine.NewInvite{})
+	staff.Invite = invitation(n, invites.NewInvite{})
 	if provided(n, staff).User != session.User {
 		t.Error("the invitation made a second account")
 	}
@@ -137,9 +140,9 @@ func TestProvidedAdmission(t *testing.T) {
 	notAdmitted(n, second, "the invite has been revoked")
 
 	disabled := true
-	_, r, err := n.ChangeAccount(t.Context(), engine.TheOperator, first.User, engine.AccountChange{Disabled: &disabled})
+	_, r, err := accounts.ChangeAccount(t.Context(), n.Engine, engine.TheOperator, first.User, accounts.AccountChange{Disabled: &disabled})
 	n.Succeeds(r, err)
-	guest.Invite = invitation(n, engine.NewInvite{})
+	guest.Invite = invitation(n, invites.NewInvite{})
 	notAdmitted(n, guest, "is disabled")
 }
 
@@ -147,12 +150,12 @@ func TestProvidedInviteOnly(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	provided(n, person("early"))
-	only := func(subject, invite string) engine.ProvidedUser {
+	only := func(subject, invite string) providers.ProvidedUser {
 		p := person(subject)
 		p.InviteOnly, p.Invite = true, invite
 		return p
 	}
-	two := invitation(n, engine.NewInvite{Uses: 2})
+	two := invitation(n, invites.NewInvite{Uses: 2})
 	provided(n, only("early", two)) // has an account, and leaves the invitation to others
 	notAdmitted(n, only("a", ""), "needs an invitation")
 	provided(n, only("a", two))
@@ -160,7 +163,7 @@ func TestProvidedInviteOnly(t *testing.T) {
 	notAdmitted(n, only("c", two), "has been used")
 	provided(n, only("a", ""))
 
-	setup, err := n.SetupInvite()
+	setup, err := invites.SetupInvite(n.Engine)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,54 +173,54 @@ func TestProvidedInviteOnly(t *testing.T) {
 		t.Errorf("the first administrator is in %v, %v", rooms, err)
 	}
 	notAdmitted(n, only("d", setup), "has been used")
-	wantAdmin(n, provided(n, only("a", invitation(n, engine.NewInvite{Admin: true}))), true, "an existing account by an invitation")
+	wantAdmin(n, provided(n, only("a", invitation(n, invites.NewInvite{Admin: true}))), true, "an existing account by an invitation")
 }
 
 func TestProvidedRole(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
-	as := func(subject string, role engine.ProvidedRole) *engine.Identity {
+	as := func(subject string, role providers.ProvidedRole) *engine.Identity {
 		p := person(subject)
 		p.Role = role
 		return provided(n, p)
 	}
-	ada := as("ada", engine.ProvidedAdmin)
+	ada := as("ada", providers.ProvidedAdmin)
 	wantAdmin(n, ada, true, "granted")
-	wantAdmin(n, as("ada", engine.ProvidedMember), true, "the last administrator")
+	wantAdmin(n, as("ada", providers.ProvidedMember), true, "the last administrator")
 
-	bob := as("bob", engine.ProvidedMember)
+	bob := as("bob", providers.ProvidedMember)
 	wantAdmin(n, bob, false, "a member")
-	_, r, err := n.ChangeAccount(t.Context(), ada, bob.User, engine.AccountChange{Admin: new(true)})
+	_, r, err := accounts.ChangeAccount(t.Context(), n.Engine, ada, bob.User, accounts.AccountChange{Admin: new(true)})
 	n.Succeeds(r, err)
 	wantAdmin(n, as("ada", 0), true, "without a mapping")
-	as("ada", engine.ProvidedMember)
+	as("ada", providers.ProvidedMember)
 	wantAdmin(n, ada, false, "withdrawn, also in an earlier session")
 
-	as("ada", engine.ProvidedAdmin)
-	as("bob", engine.ProvidedAdmin)
-	wantAdmin(n, as("bob", engine.ProvidedMember), true, "appointed by hand")
+	as("ada", providers.ProvidedAdmin)
+	as("bob", providers.ProvidedAdmin)
+	wantAdmin(n, as("bob", providers.ProvidedMember), true, "appointed by hand")
 
 	refused := person("ada")
-	refused.Role, refused.Refusal = engine.ProvidedAdmin, "no group"
+	refused.Role, refused.Refusal = providers.ProvidedAdmin, "no group"
 	notAdmitted(n, refused, "no group")
 	wantAdmin(n, ada, false, "no longer admitted")
 
-	as("ada", engine.ProvidedAdmin)
-	r, err = n.UnlinkAccount(t.Context(), bob, ada.User)
+	as("ada", providers.ProvidedAdmin)
+	r, err = providers.UnlinkAccount(t.Context(), n.Engine, bob, ada.User)
 	n.Succeeds(r, err)
 	wantAdmin(n, ada, false, "unlinked")
 
-	cy := as("cy", engine.ProvidedAdmin)
-	_, r, err = n.ChangeAccount(t.Context(), bob, cy.User, engine.AccountChange{Admin: new(true)})
+	cy := as("cy", providers.ProvidedAdmin)
+	_, r, err = accounts.ChangeAccount(t.Context(), n.Engine, bob, cy.User, accounts.AccountChange{Admin: new(true)})
 	n.Succeeds(r, err)
-	wantAdmin(n, as("cy", engine.ProvidedMember), true, "confirmed by hand")
+	wantAdmin(n, as("cy", providers.ProvidedMember), true, "confirmed by hand")
 }
 
 func TestProvidedSignInLimit(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	oldest, next := provided(n, person("ada")), provided(n, person("ada"))
-	for range engine.SignInLimit - 1 {
+	for range accounts.SignInLimit - 1 {
 		provided(n, person("ada"))
 	}
 	if !n.Refuses(oldest) || n.Refuses(next) {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -15,31 +15,31 @@ const maxPause = 30 * 24 * time.Hour
 
 // deadline is when an account loses something, unless the provider confirms it first.
 type deadline struct {
-	At    core.Time `json:"at"` // for a suspended account: of the next check
-	Cause cause     `json:"cause"`
+	At    engine.Time `json:"at"` // for a suspended account: of the next check
+	Cause cause       `json:"cause"`
 	// Since is when a check first found the cause. It is zero while the account only waits for a sign-on.
-	Since core.Time `json:"since,omitzero"`
+	Since engine.Time `json:"since,omitzero"`
 	// SignedOn is set if a sign-on without a refresh token began the period.
-	SignedOn core.Time `json:"signed_on_at,omitzero"`
+	SignedOn engine.Time `json:"signed_on_at,omitzero"`
 	// Suspended is when a pause began. Releases up to v0.6.0 keep no deadline for a suspended account, and have
 	// ended its tokens, as endPause does.
-	Suspended core.Time `json:"suspended_at,omitzero"`
+	Suspended engine.Time `json:"suspended_at,omitzero"`
 }
 
 var (
-	deadlines = core.RecordType[deadline]{Name: "provider.deadline", Owner: lifecycle.User, Personal: true}
+	deadlines = engine.RecordType[deadline]{Name: "provider.deadline", Owner: lifecycle.User, Personal: true}
 	// loggedOut flags a user with a password whose last session from the provider the provider has ended. Without
 	// a Refresher, that is the only sign that they may have left.
-	loggedOut = core.RecordType[bool]{Name: "provider.ended", Owner: lifecycle.User, Personal: true}
+	loggedOut = engine.RecordType[bool]{Name: "provider.ended", Owner: lifecycle.User, Personal: true}
 )
 
 // suspend ends the access of a person whom the provider no longer confirms. The last administrator keeps their
 // password until there is another: a mistake in the rules must not lock everybody out.
-func (s *providedSignIn) suspend(b *core.Batch, why cause) error {
-	owner := core.OfUser(s.user)
+func (s *providedSignIn) suspend(b *engine.Batch, why cause) error {
+	owner := engine.OfUser(s.user)
 	phc, _, err1 := b.Tx.Credentials(s.user)
 	link, _, err2 := accounts.ProviderLinks.GetOf(b.Tx, s.user, "")
-	already, _, err3 := core.Suspensions.GetOf(b.Tx, s.user, "")
+	already, _, err3 := engine.Suspensions.GetOf(b.Tx, s.user, "")
 	if err := cmp.Or(err1, err2, err3); err != nil || already && link.Issuer != "" {
 		return err // a suspended account would not count as the last administrator, and lose that role
 	}
@@ -47,16 +47,16 @@ func (s *providedSignIn) suspend(b *core.Batch, why cause) error {
 		return err
 	}
 	if link.Issuer == "" {
-		return endProvidedSignIns(s.e, b, s.user, core.ID{})
+		return endProvidedSignIns(s.e, b, s.user, engine.ID{})
 	}
-	now := core.Time(s.e.Now().UnixMilli())
-	next := deadline{At: now + core.Time(unknownGrace.Milliseconds()), Cause: why, Since: now}
-	last := accounts.LeavesAdmin(b, &core.Identity{User: s.user}, s.user)
+	now := engine.Time(s.e.Now().UnixMilli())
+	next := deadline{At: now + engine.Time(unknownGrace.Milliseconds()), Cause: why, Since: now}
+	last := accounts.LeavesAdmin(b, &engine.Identity{User: s.user}, s.user)
 	if last != nil && !errors.Is(last, accounts.ErrLastAdmin) {
 		return last
 	}
 	if last != nil && phc != "" {
-		if err := endProvidedSignIns(s.e, b, s.user, core.ID{}); err != nil {
+		if err := endProvidedSignIns(s.e, b, s.user, engine.ID{}); err != nil {
 			return err
 		}
 		return deadlines.SetIn(b, owner, "", next)
@@ -68,19 +68,19 @@ func (s *providedSignIn) suspend(b *core.Batch, why cause) error {
 	if err := deadlines.SetIn(b, owner, "", next); err != nil {
 		return err
 	}
-	if err := core.Suspensions.SetIn(b, owner, "", true); err != nil {
+	if err := engine.Suspensions.SetIn(b, owner, "", true); err != nil {
 		return err
 	}
 	if err := announceStanding(b, s.user); err != nil {
 		return err
 	}
 	s.suspended = true
-	return core.AuditIn(b, core.AuditEntry{Action: "provider_suspend_user", User: s.user, Details: map[string]string{"cause": string(why)}})
+	return engine.AuditIn(b, engine.AuditEntry{Action: "provider_suspend_user", User: s.user, Details: map[string]string{"cause": string(why)}})
 }
 
 // endSessions ends a user's sessions, and leaves their grants to MCP clients. accounts.EndTokens would end those
 // too, and their scheduled messages.
-func endSessions(e *core.Engine, b *core.Batch, user core.ID) error {
+func endSessions(e *engine.Engine, b *engine.Batch, user engine.ID) error {
 	list, err := accounts.SignIns(e, b.Tx, user)
 	if err != nil {
 		return err
@@ -100,26 +100,26 @@ func endSessions(e *core.Engine, b *core.Batch, user core.ID) error {
 		}
 	}
 	// The list lacks the sessions of a node without contact, and those from before an export without secrets.
-	sole, _, err := core.SoleSessions.GetOf(b.Tx, user, "")
+	sole, _, err := engine.SoleSessions.GetOf(b.Tx, user, "")
 	if err != nil || sole.Since.Compare(oldestKept) >= 0 {
 		return err
 	}
-	return core.SoleSessions.SetIn(b, core.OfUser(user), "", core.SoleSession{Since: oldestKept})
+	return engine.SoleSessions.SetIn(b, engine.OfUser(user), "", engine.SoleSession{Since: oldestKept})
 }
 
 // endPause makes a long suspension final: only a sign-on ends it, and restores nothing but the account.
-func endPause(b *core.Batch, user core.ID) error {
-	if err := grants.RemoveIn(b, core.OfUser(user), ""); err != nil {
+func endPause(b *engine.Batch, user engine.ID) error {
+	if err := grants.RemoveIn(b, engine.OfUser(user), ""); err != nil {
 		return err
 	}
-	if err := deadlines.RemoveIn(b, core.OfUser(user), ""); err != nil {
+	if err := deadlines.RemoveIn(b, engine.OfUser(user), ""); err != nil {
 		return err
 	}
 	return accounts.EndTokens(b, user)
 }
 
 // comeBack reinstates a person whom the provider has confirmed.
-func (s *providedSignIn) comeBack(b *core.Batch) error {
+func (s *providedSignIn) comeBack(b *engine.Batch) error {
 	wasSuspended, err := reinstate(b, s.user)
 	if err != nil || !wasSuspended {
 		return err
@@ -128,8 +128,8 @@ func (s *providedSignIn) comeBack(b *core.Batch) error {
 }
 
 // reinstate ends an account's suspension, or the deadline for one. Its old sessions stay invalid.
-func reinstate(b *core.Batch, user core.ID) (wasSuspended bool, _ error) {
-	owner := core.OfUser(user)
+func reinstate(b *engine.Batch, user engine.ID) (wasSuspended bool, _ error) {
+	owner := engine.OfUser(user)
 	st, err := b.Tx.Standing(user)
 	if err != nil {
 		return false, err
@@ -143,7 +143,7 @@ func reinstate(b *core.Batch, user core.ID) (wasSuspended bool, _ error) {
 			return false, err
 		}
 	}
-	err = cmp.Or(core.Suspensions.RemoveIn(b, owner, ""), deadlines.RemoveIn(b, owner, ""), loggedOut.RemoveIn(b, owner, ""))
+	err = cmp.Or(engine.Suspensions.RemoveIn(b, owner, ""), deadlines.RemoveIn(b, owner, ""), loggedOut.RemoveIn(b, owner, ""))
 	if err != nil || !st.Suspended {
 		return false, err
 	}
@@ -154,30 +154,30 @@ func reinstate(b *core.Batch, user core.ID) (wasSuspended bool, _ error) {
 }
 
 // announceStanding adds an event that sets nothing. Sessions, streams and lists of people then read the standing again.
-func announceStanding(b *core.Batch, user core.ID) error {
-	return b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{}})
+func announceStanding(b *engine.Batch, user engine.ID) error {
+	return b.Append(&engine.Event{Kind: engine.KindAccountSet, User: user, Payload: &engine.AccountSet{}})
 }
 
 // unsuspended shows accounts as a sign-on leaves them.
-type unsuspended struct{ core.AccountStates }
+type unsuspended struct{ engine.AccountStates }
 
-// Standing implements core.AccountStates.
-func (u unsuspended) Standing(user core.ID) (core.Standing, error) {
+// Standing implements engine.AccountStates.
+func (u unsuspended) Standing(user engine.ID) (engine.Standing, error) {
 	st, err := u.AccountStates.Standing(user)
 	if st.Suspended {
-		st = core.Standing{}
+		st = engine.Standing{}
 	}
 	return st, err
 }
 
 // MayHaveLeft reports whether an active account's person could have left the provider unnoticed: no Refresher
 // watches them, and they have no session or were logged out by the provider.
-func MayHaveLeft(e *core.Engine, user core.ID) (bool, error) {
+func MayHaveLeft(e *engine.Engine, user engine.ID) (bool, error) {
 	phc, _, err1 := e.Store().Credentials(user)
 	link, _, err2 := accounts.ProviderLinks.GetOf(e.Store(), user, "") // early releases stored none
-	_, ofBackend, err3 := core.AccountSubjects.GetOf(e.Store(), user, "")
+	_, ofBackend, err3 := engine.AccountSubjects.GetOf(e.Store(), user, "")
 	g, _, err4 := grants.GetOf(e.Store(), user, "")
-	r := core.Slot[Refresher](e).Load()
+	r := engine.Slot[Refresher](e).Load()
 	watched := r != nil && g.Issuer == r.Issuer && g.ProviderLink == link
 	if err := cmp.Or(err1, err2, err3, err4); err != nil || watched || link.Issuer == "" && (phc != "" || ofBackend) {
 		return false, err

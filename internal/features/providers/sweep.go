@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
@@ -34,7 +34,7 @@ var errNotLeading = errors.New("another node checks the accounts")
 
 // watched is a linked account, as a sweep last read or wrote it. The sweep skips the zero value.
 type watched struct {
-	user      core.ID
+	user      engine.ID
 	suspended bool
 	grant     grant // zero without a usable one
 	deadline  deadline
@@ -55,7 +55,7 @@ func (a *watched) inGoodStanding() bool {
 
 type sweep struct {
 	*Refresher
-	e        *core.Engine
+	e        *engine.Engine
 	leads    func() bool
 	accounts []*watched // in random order
 	approval approval
@@ -67,7 +67,7 @@ type sweep struct {
 
 // Sweep checks the accounts that are due, and applies or holds their losses. During an incident it returns the
 // provider's error, if there is one.
-func (r *Refresher) Sweep(ctx context.Context, e *core.Engine, leads func() bool) error {
+func (r *Refresher) Sweep(ctx context.Context, e *engine.Engine, leads func() bool) error {
 	s := &sweep{Refresher: r, e: e, leads: leads}
 	s.notices.SetLimit(noticesAtOnce)
 	err := s.run(ctx)
@@ -97,11 +97,11 @@ func (s *sweep) run(ctx context.Context) error {
 	return s.revisitSuspended(ctx)
 }
 
-func (s *sweep) now() core.Time { return s.after(0) }
+func (s *sweep) now() engine.Time { return s.after(0) }
 
-func (s *sweep) after(d time.Duration) core.Time { return core.Time(s.e.Now().Add(d).UnixMilli()) }
+func (s *sweep) after(d time.Duration) engine.Time { return engine.Time(s.e.Now().Add(d).UnixMilli()) }
 
-func (s *sweep) since(t core.Time) time.Duration { return s.e.Now().Sub(t.Std()) }
+func (s *sweep) since(t engine.Time) time.Duration { return s.e.Now().Sub(t.Std()) }
 
 // load leaves out the accounts that an administrator has disabled: they have nothing to lose.
 func (s *sweep) load() error {
@@ -114,11 +114,11 @@ func (s *sweep) load() error {
 	if err != nil {
 		return err
 	}
-	s.approval, _, err = approvals.Get(store, core.OfServer, "")
+	s.approval, _, err = approvals.Get(store, engine.OfServer, "")
 	if err != nil {
 		return err
 	}
-	s.accounts, err = core.Each(users, func(user core.ID) (*watched, error) {
+	s.accounts, err = engine.Each(users, func(user engine.ID) (*watched, error) {
 		a, link, err := s.read(store, user)
 		if err != nil {
 			return nil, err
@@ -128,7 +128,7 @@ func (s *sweep) load() error {
 			return nil, err
 		}
 		if st.Deleted || st.Disabled && !st.Suspended || !slices.Contains(issuers, link.Issuer) {
-			return nil, core.ErrNotFound
+			return nil, engine.ErrNotFound
 		}
 		a.lastLoss, _, err = losses.GetOf(store, user, "")
 		return &a, err
@@ -136,13 +136,13 @@ func (s *sweep) load() error {
 	return err
 }
 
-// read returns core.ErrNotFound for an account that has no link.
-func (s *sweep) read(from core.Reader, user core.ID) (watched, accounts.ProviderLink, error) {
+// read returns engine.ErrNotFound for an account that has no link.
+func (s *sweep) read(from engine.Reader, user engine.ID) (watched, accounts.ProviderLink, error) {
 	link, _, err := accounts.ProviderLinks.GetOf(from, user, "")
 	if err != nil || link.Issuer == "" {
-		return watched{}, link, core.FirstError(err, core.ErrNotFound)
+		return watched{}, link, engine.FirstError(err, engine.ErrNotFound)
 	}
-	suspended, _, err1 := core.Suspensions.GetOf(from, user, "")
+	suspended, _, err1 := engine.Suspensions.GetOf(from, user, "")
 	g, _, err2 := grants.GetOf(from, user, "")
 	d, _, err3 := deadlines.GetOf(from, user, "")
 	if g.ProviderLink != link || link.Issuer != s.Issuer {
@@ -151,25 +151,25 @@ func (s *sweep) read(from core.Reader, user core.ID) (watched, accounts.Provider
 	return watched{user: user, suspended: suspended, grant: g, deadline: d}, link, cmp.Or(err1, err2, err3)
 }
 
-// unchanged returns core.ErrNotFound if a sign-on, an administrator or another node has changed an account.
-func (s *sweep) unchanged(from core.Reader, a *watched) error {
+// unchanged returns engine.ErrNotFound if a sign-on, an administrator or another node has changed an account.
+func (s *sweep) unchanged(from engine.Reader, a *watched) error {
 	now, _, err := s.read(from, a.user)
 	if err == nil && (now.suspended != a.suspended || now.grant != a.grant || now.deadline != a.deadline) {
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	}
 	return err
 }
 
 // write changes an account, unless somebody else has.
-func (s *sweep) write(ctx context.Context, a *watched, change func(*core.Batch) error) (written bool, _ error) {
+func (s *sweep) write(ctx context.Context, a *watched, change func(*engine.Batch) error) (written bool, _ error) {
 	expected := *a
-	_, err := s.e.Write(ctx, func(b *core.Batch) error {
+	_, err := s.e.Write(ctx, func(b *engine.Batch) error {
 		if err := s.unchanged(b.Tx, &expected); err != nil {
 			return err
 		}
 		return change(b)
 	})
-	return err == nil, core.IgnoreNotFound(err)
+	return err == nil, engine.IgnoreNotFound(err)
 }
 
 // awaitSignOns gives a deadline to the accounts that have neither that nor a token.
@@ -184,7 +184,7 @@ func (s *sweep) awaitSignOns(ctx context.Context) error {
 		}
 		next := *a
 		next.deadline = deadline{At: s.after(firstGrace), Cause: causeNoToken}
-		if err := s.save(ctx, a, next); core.IgnoreNotFound(err) != nil {
+		if err := s.save(ctx, a, next); engine.IgnoreNotFound(err) != nil {
 			return err
 		}
 		waiting++
@@ -292,7 +292,7 @@ func (s *sweep) enforce(ctx context.Context, a *watched) error {
 	}
 	person := providedSignIn{e: s.e, user: a.user}
 	tell := s.prepareNotice(a.user)
-	written, err := s.write(ctx, a, func(b *core.Batch) error {
+	written, err := s.write(ctx, a, func(b *engine.Batch) error {
 		if err := person.suspend(b, d.Cause); err != nil || approved {
 			return err
 		}
@@ -311,14 +311,14 @@ func (s *sweep) takeRights(ctx context.Context, a *watched, approved bool) error
 	if person == nil { // the token is gone, so the next sign-on decides
 		next := *a
 		next.deadline = deadline{}
-		return core.IgnoreNotFound(s.save(ctx, a, next))
+		return engine.IgnoreNotFound(s.save(ctx, a, next))
 	}
 	person.keepsRights = false
 	if person.verdict.admin == claimcheck.Unknown {
 		person.verdict.admin = claimcheck.Lacks
 	}
-	_, err := s.write(ctx, a, func(b *core.Batch) error {
-		if err := deadlines.RemoveIn(b, core.OfUser(a.user), ""); err != nil {
+	_, err := s.write(ctx, a, func(b *engine.Batch) error {
+		if err := deadlines.RemoveIn(b, engine.OfUser(a.user), ""); err != nil {
 			return err
 		}
 		if err := person.followRefresh(b); err != nil || approved {
@@ -342,7 +342,7 @@ func (s *sweep) revisitSuspended(ctx context.Context) error {
 			if !s.leads() {
 				return errNotLeading
 			}
-			if _, err := s.write(ctx, a, func(b *core.Batch) error { return endPause(b, a.user) }); err != nil {
+			if _, err := s.write(ctx, a, func(b *engine.Batch) error { return endPause(b, a.user) }); err != nil {
 				return err
 			}
 		case a.grant.Token != "" && a.deadline.At <= s.now() && s.lost < maxFailures:

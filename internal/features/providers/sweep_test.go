@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
@@ -35,7 +35,7 @@ func newStaff(t *testing.T) *staff {
 		x.requests++
 		return x.describe(subject), x.fails(subject)
 	}}
-	core.Slot[providers.Refresher](x.Engine).Store(&x.refresher)
+	engine.Slot[providers.Refresher](x.Engine).Store(&x.refresher)
 	return x
 }
 
@@ -55,7 +55,7 @@ func (x *staff) failFor(leavers ...string) {
 	}
 }
 
-func (x *staff) hire(name, refreshToken string) *core.Identity {
+func (x *staff) hire(name, refreshToken string) *engine.Identity {
 	x.T.Helper()
 	token, _, err := providers.SignInProvided(x.T.Context(), x.Engine, providers.WithRefreshToken(x.describe(name), refreshToken), "")
 	x.Must(err)
@@ -71,13 +71,13 @@ func (x *staff) after(hours ...int) (err error) {
 	return err
 }
 
-func (x *linked) suspended(user core.ID) bool {
+func (x *linked) suspended(user engine.ID) bool {
 	a, err := x.LoadAccount(user)
 	x.Must(err)
-	return a.Suspended && a.Disabled && x.Refuses(&core.Identity{User: user})
+	return a.Suspended && a.Disabled && x.Refuses(&engine.Identity{User: user})
 }
 
-func (x *staff) expect(suspended bool, people ...*core.Identity) {
+func (x *staff) expect(suspended bool, people ...*engine.Identity) {
 	x.T.Helper()
 	for i, who := range people {
 		if x.suspended(who.User) != suspended || x.Refuses(who) != suspended {
@@ -88,7 +88,7 @@ func (x *staff) expect(suspended bool, people ...*core.Identity) {
 
 func (x *staff) audited(want ...string) {
 	x.T.Helper()
-	entries, _, err := x.AuditEntries(core.ID{}, 100)
+	entries, _, err := x.AuditEntries(engine.ID{}, 100)
 	var got []string
 	for _, e := range slices.Backward(entries) {
 		got = append(got, e.Action)
@@ -111,7 +111,7 @@ func TestLeaverIsSuspendedWhateverTheError(t *testing.T) {
 	}
 	x.Must(x.after(1))
 	x.expect(true, eve)
-	socket.AwaitClose(core.CloseReplaced)
+	socket.AwaitClose(engine.CloseReplaced)
 	x.expect(false, fay, x.hire("eve", "t"))
 	if !x.Refuses(eve) {
 		t.Error("the old token works again")
@@ -121,7 +121,7 @@ func TestLeaverIsSuspendedWhateverTheError(t *testing.T) {
 
 func TestOutageSuspendsNobody(t *testing.T) {
 	x := newStaff(t)
-	all := []*core.Identity{x.hire("tokenless", "")}
+	all := []*engine.Identity{x.hire("tokenless", "")}
 	for i := range 40 {
 		all = append(all, x.hire(fmt.Sprint("user", i), "t"))
 	}
@@ -136,7 +136,7 @@ func TestOutageSuspendsNobody(t *testing.T) {
 	x.audited("provider_outage", "provider_recovery", "provider_suspend_user")
 }
 
-func (x *staff) hireMany(n int) (names []string, all []*core.Identity) {
+func (x *staff) hireMany(n int) (names []string, all []*engine.Identity) {
 	for i := range n {
 		names = append(names, fmt.Sprint("user", i))
 		all = append(all, x.hire(names[i], "t"))
@@ -155,7 +155,7 @@ func (x *staff) rejects(names ...string) {
 
 func (x *staff) problem() string { return providers.Feature.Problems[0].Find(x.Engine, x.Now()) }
 
-func (x *staff) apply() { x.Do(x.Managing(core.ID{}), "adminApplyProviderChanges", "") }
+func (x *staff) apply() { x.Do(x.Managing(engine.ID{}), "adminApplyProviderChanges", "") }
 
 func TestHowManyAreMany(t *testing.T) {
 	for _, tt := range []struct {
@@ -194,7 +194,7 @@ func TestApplyingCoversOnlyWhatIsHeld(t *testing.T) {
 func TestIncidentSheltersNoOtherLeaver(t *testing.T) {
 	x := newStaff(t)
 	x.claim = claimcheck.Has
-	group := x.Managing(core.ID{})
+	group := x.Managing(engine.ID{})
 	group.Object = x.IDIn(x.Do(group, "adminSetGroup", `{"name":"eng","claim":"groups=eng"}`))
 	names, all := x.hireMany(6)
 	x.claim = claimcheck.Lacks // the group was renamed
@@ -235,7 +235,7 @@ func TestRefusalsAtSignOnBecomeAnIncident(t *testing.T) {
 		p := x.describe(name)
 		p.Refusal = "a mistake in the rules"
 		_, _, err := providers.SignInProvided(t.Context(), x.Engine, p, "")
-		enginetest.Refusal(t, err, core.CodeForbidden)
+		enginetest.Refusal(t, err, engine.CodeForbidden)
 		x.Must(x.after(0))
 		x.expect(i < 2, all[i])
 	}
@@ -258,8 +258,8 @@ func TestLongSuspensionIsFinal(t *testing.T) {
 		t.Run(fmt.Sprint("swept: ", swept), func(t *testing.T) {
 			x := newStaff(t)
 			agent := x.hire("eve", "t")
-			x.Succeeds(x.Update(t.Context(), func(u *core.Update) error {
-				return accounts.Grants.Set(u, core.OfUser(agent.User), agent.Token.String(), struct{}{})
+			x.Succeeds(x.Update(t.Context(), func(u *engine.Update) error {
+				return accounts.Grants.Set(u, engine.OfUser(agent.User), agent.Token.String(), struct{}{})
 			}))
 			x.rejects("eve")
 			x.Must(x.after(1))
@@ -280,8 +280,8 @@ func TestLongSuspensionIsFinal(t *testing.T) {
 func TestSuspensionOfTheLastRelease(t *testing.T) {
 	x := newStaff(t)
 	eve := x.hire("eve", "t")
-	x.Succeeds(x.Write(t.Context(), func(b *core.Batch) error {
-		return errors.Join(core.Suspensions.SetIn(b, core.OfUser(eve.User), "", true), accounts.EndTokens(b, eve.User))
+	x.Succeeds(x.Write(t.Context(), func(b *engine.Batch) error {
+		return errors.Join(engine.Suspensions.SetIn(b, engine.OfUser(eve.User), "", true), accounts.EndTokens(b, eve.User))
 	}))
 	x.Must(x.after(1, 24*40))
 	x.expect(true, eve)
@@ -290,9 +290,9 @@ func TestSuspensionOfTheLastRelease(t *testing.T) {
 
 func TestAccountsWithoutRefreshTokens(t *testing.T) {
 	x := newStaff(t)
-	core.Slot[providers.Refresher](x.Engine).Store(nil)
+	engine.Slot[providers.Refresher](x.Engine).Store(nil)
 	early := x.hire("early", "")
-	core.Slot[providers.Refresher](x.Engine).Store(&x.refresher)
+	engine.Slot[providers.Refresher](x.Engine).Store(&x.refresher)
 	eve, fay := x.hire("eve", ""), x.hire("fay", "")
 	x.Must(x.after(4))
 	x.hire("fay", "")
@@ -320,7 +320,7 @@ func TestSuspensionIsApartFromDisabling(t *testing.T) {
 	change := func(input string) { x.Do(x.Managing(x.dan.User), "adminChangeUser", input) }
 	x.Must(x.sweep(2*time.Hour, person("dan"), providers.ErrRevoked))
 	change(`{"disabled":true}`)
-	enginetest.Refusal(t, x.signOn("second", ""), core.CodeForbidden)
+	enginetest.Refusal(t, x.signOn("second", ""), engine.CodeForbidden)
 	change(`{"disabled":false}`)
 	change(`{"role":"guest"}`)
 	if !x.suspended(x.dan.User) {
@@ -331,8 +331,8 @@ func TestSuspensionIsApartFromDisabling(t *testing.T) {
 
 	// v0.5.0 keeps the record when it unlinks an account.
 	x.Must(x.sweep(2*time.Hour, person("dan"), providers.ErrRevoked))
-	x.Succeeds(x.Write(t.Context(), func(b *core.Batch) error {
-		return accounts.ProviderLinks.SetIn(b, core.OfUser(x.dan.User), "", accounts.ProviderLink{})
+	x.Succeeds(x.Write(t.Context(), func(b *engine.Batch) error {
+		return accounts.ProviderLinks.SetIn(b, engine.OfUser(x.dan.User), "", accounts.ProviderLink{})
 	}))
 	x.Must(x.login())
 }
@@ -353,7 +353,7 @@ func TestDigestsNeedACheckOrASession(t *testing.T) {
 
 func TestMissingClaimMeansNoGroups(t *testing.T) {
 	x := newStaff(t)
-	group := x.Managing(core.ID{})
+	group := x.Managing(engine.ID{})
 	group.Object = x.IDIn(x.Do(group, "adminSetGroup", `{"name":"eng","claim":"groups=eng"}`))
 	signOn, refresh := func() { x.hire("eve", "t") }, func() { x.Must(x.after(1)) }
 	for _, step := range []struct {
@@ -385,7 +385,7 @@ func TestSuspendedLastAdministratorKeepsTheRole(t *testing.T) {
 	p.Refusal = "a mistake in the rules"
 	for range 2 {
 		_, _, err = providers.SignInProvided(t.Context(), x.Engine, p, "")
-		enginetest.Refusal(t, err, core.CodeForbidden)
+		enginetest.Refusal(t, err, engine.CodeForbidden)
 		x.expect(true, eve)
 	}
 	x.Must(x.Administers(x.hire("eve", "t")))

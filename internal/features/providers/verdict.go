@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
@@ -15,7 +15,7 @@ import (
 // Keycloak, Okta and dex omit an empty list, so a missing claim means that the person lacks every value. But some
 // providers send groups only at a sign-on, and a mistyped name is always missing. So that holds only for a
 // kind of response that has carried the claim before, for anybody. Otherwise the claim says nothing.
-var carriedClaims = core.RecordType[bool]{Name: "provider.carried", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
+var carriedClaims = engine.RecordType[bool]{Name: "provider.carried", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
 
 // The kinds of responses.
 const (
@@ -72,9 +72,9 @@ type verdict struct {
 // history reports whether a key of carriedClaims is set.
 type history func(key string) (bool, error)
 
-func historyIn(from core.Reader) history {
+func historyIn(from engine.Reader) history {
 	return func(key string) (bool, error) {
-		carried, _, err := carriedClaims.Get(from, core.OfServer, key)
+		carried, _, err := carriedClaims.Get(from, engine.OfServer, key)
 		return carried, err
 	}
 }
@@ -85,7 +85,7 @@ func claimName(rule string) string {
 }
 
 func carriedKey(kind, issuer, name string) string {
-	return core.DerivedID(kind+" at "+issuer, name).String()
+	return engine.DerivedID(kind+" at "+issuer, name).String()
 }
 
 // judge reads the claims of a response. No other code interprets a missing one.
@@ -179,9 +179,9 @@ func firstAmong(results []claimcheck.Result, order ...claimcheck.Result) claimch
 }
 
 // remember stores which claims have come for the first time.
-func (v *verdict) remember(b *core.Batch) error {
+func (v *verdict) remember(b *engine.Batch) error {
 	for _, key := range v.news {
-		if err := carriedClaims.SetIn(b, core.OfServer, key, true); err != nil {
+		if err := carriedClaims.SetIn(b, engine.OfServer, key, true); err != nil {
 			return err
 		}
 	}
@@ -205,7 +205,7 @@ func (v *verdict) access(failed error) (Result, cause) {
 
 // rights returns the result for the role and the groups that a person has from the provider. Groups stay while
 // their claim cannot be read: a sign-on would not restore a person's roles in their rooms.
-func (v *verdict) rights(e *core.Engine, from core.Reader, user core.ID) (Result, error) {
+func (v *verdict) rights(e *engine.Engine, from engine.Reader, user engine.ID) (Result, error) {
 	granted, _, err := accounts.ProviderAdmin.GetOf(from, user, "")
 	if err != nil {
 		return Unknown, err

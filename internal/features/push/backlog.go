@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -37,7 +37,7 @@ const (
 )
 
 // backlogRecords have the key EVENT/PART.
-var backlogRecords = core.RecordType[backlogPart]{Name: "consumer.push.owed", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
+var backlogRecords = engine.RecordType[backlogPart]{Name: "consumer.push.owed", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
 
 type backlogPart struct {
 	Seq     uint64 `json:"seq"`
@@ -48,7 +48,7 @@ func (p backlogPart) equals(other backlogPart) bool { return bytes.Equal(p.Devic
 
 // eventRef locates an event in the log.
 type eventRef struct {
-	id  core.ID
+	id  engine.ID
 	seq uint64
 }
 
@@ -78,7 +78,7 @@ type backlog struct {
 	known map[string]backlogPart // by key: those whose messages the queue has had
 }
 
-// setOwner implements core.Consumer.OnOwnership.
+// setOwner implements engine.Consumer.OnOwnership.
 func (s *Sender) setOwner(owner bool) {
 	s.backlog.owner.Store(owner)
 	if owner {
@@ -139,7 +139,7 @@ func (s *Sender) storeBacklogLocked(ctx context.Context, postedBefore time.Time)
 		}
 	}
 	for keys := range slices.Chunk(changed, backlogBatch) {
-		if _, err := s.engine.Update(ctx, func(u *core.Update) error { return writeParts(u, keys, wanted) }); err != nil {
+		if _, err := s.engine.Update(ctx, func(u *engine.Update) error { return writeParts(u, keys, wanted) }); err != nil {
 			return err
 		}
 	}
@@ -148,7 +148,7 @@ func (s *Sender) storeBacklogLocked(ctx context.Context, postedBefore time.Time)
 	return nil
 }
 
-func writeParts(u *core.Update, keys []string, parts map[string]backlogPart) error {
+func writeParts(u *engine.Update, keys []string, parts map[string]backlogPart) error {
 	for _, key := range keys {
 		var err error
 		if part, found := parts[key]; found {
@@ -193,7 +193,7 @@ func (s *Sender) adoptBacklog(ctx context.Context) error {
 	events := map[eventRef]map[string]backlogPart{}
 	for _, r := range records {
 		name, _, _ := strings.Cut(r.Key, "/")
-		id, err := core.ParseID(name)
+		id, err := engine.ParseID(name)
 		if err != nil || r.Value.equals(s.backlog.known[r.Key]) {
 			continue
 		}
@@ -307,9 +307,9 @@ func (q *queue) endStoring() {
 	})
 }
 
-// unfinished implements core.Consumer.Unfinished.
-func (q *queue) unfinished() map[core.Origin]uint64 {
-	first := map[core.Origin]uint64{}
+// unfinished implements engine.Consumer.Unfinished.
+func (q *queue) unfinished() map[engine.Origin]uint64 {
+	first := map[engine.Origin]uint64{}
 	q.eachMessage(func(m *message) {
 		origin := m.event.id.Origin()
 		if seq, found := first[origin]; m.storage != inBacklog && (!found || m.event.seq < seq) {

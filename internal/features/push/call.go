@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
@@ -14,7 +14,7 @@ import (
 // something: the service worker asks the server instead.
 
 // decideCall is decide for a call's line. While it rings, neither reading nor activity silences it.
-func (s *Sender) decideCall(subject *notify.Subject, user core.ID) (c choice, err error) {
+func (s *Sender) decideCall(subject *notify.Subject, user engine.ID) (c choice, err error) {
 	c.Subject = subject
 	switch c.ring, err = calls.RingOf(s.engine, &subject.Content, user); c.ring {
 	case calls.Missed:

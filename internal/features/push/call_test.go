@@ -6,18 +6,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 const ringing, missed = "📞 Started a call.", "📞 Missed call."
 
 // ring posts the line of a call by ann.
-func (s *site) ring(room core.ID, callees ...core.ID) (line core.ID) {
+func (s *site) ring(room engine.ID, callees ...engine.ID) (line engine.ID) {
 	r, err := s.Store().Room(room)
 	s.done(err)
-	s.done(s.WriteSized(bg, core.WriteOverhead, func(b *core.Batch) (err error) {
-		line, err = core.AppendEventLine(b, r, s.ann.User, &core.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: callees})
+	s.done(s.WriteSized(bg, engine.WriteOverhead, func(b *engine.Batch) (err error) {
+		line, err = engine.AppendEventLine(b, r, s.ann.User, &engine.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: callees})
 		return err
 	}))
 	return line
@@ -53,18 +53,18 @@ func TestCallRingsAtOnce(t *testing.T) {
 
 // TestRetriedCall changes something between the first attempt and the second.
 func TestRetriedCall(t *testing.T) {
-	type change func(s *site, room, line core.ID)
+	type change func(s *site, room, line engine.ID)
 	do := func(operation, input string) change {
-		return func(s *site, room, _ core.ID) { s.call(s.bob, operation, room, input) }
+		return func(s *site, room, _ engine.ID) { s.call(s.bob, operation, room, input) }
 	}
 	end := func(outcome string) change {
-		return func(s *site, room, line core.ID) {
-			s.done(s.WriteSized(bg, core.WriteOverhead, func(b *core.Batch) error {
+		return func(s *site, room, line engine.ID) {
+			s.done(s.WriteSized(bg, engine.WriteOverhead, func(b *engine.Batch) error {
 				return b.SetData(room, line, `{"klatch":{"event":"call","ended":true,`+outcome+`}}`)
 			}))
 		}
 	}
-	read := func(s *site, room, line core.ID) { s.done(s.MarkRead(bg, s.bob, room, line)) }
+	read := func(s *site, room, line engine.ID) { s.done(s.MarkRead(bg, s.bob, room, line)) }
 	for name, c := range map[string]struct {
 		retryAfter string
 		change     change
@@ -78,7 +78,7 @@ func TestRetriedCall(t *testing.T) {
 		"quiet hours":   {"5", do("setNotificationSettings", `{"quiet_hours":{"from":"23:00","to":"07:00","time_zone":"UTC"}}`), nil}, // a bubble starts at midnight
 		"answered":      {"5", end(`"seconds":1`), nil},
 		"hung up":       {"5", end(`"missed":true`), []string{missed}},
-		"late":          {"50", func(*site, core.ID, core.ID) {}, []string{missed}},
+		"late":          {"50", func(*site, engine.ID, engine.ID) {}, []string{missed}},
 		"late and read": {"50", read, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

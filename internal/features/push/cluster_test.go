@@ -15,7 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -38,13 +38,13 @@ type pair struct {
 	linked sync.Mutex // held while events are copied; guards member.up
 
 	mu     sync.Mutex
-	offers map[core.Origin]bool
+	offers map[engine.Origin]bool
 }
 
 type member struct {
 	*enginetest.Node
 	pair   *pair
-	origin core.Origin
+	origin engine.Origin
 	up     bool
 	sender *Sender
 }
@@ -52,10 +52,10 @@ type member struct {
 // peers connects a member to the other.
 type peers struct {
 	pair   *pair
-	origin core.Origin
+	origin engine.Origin
 }
 
-func (m peers) Published([]*core.Event) {
+func (m peers) Published([]*engine.Event) {
 	select {
 	case m.pair.written <- struct{}{}:
 	default:
@@ -68,7 +68,7 @@ func (m peers) Offer(_ string, offered bool) {
 	m.pair.offers[m.origin] = offered
 }
 
-func (m peers) Owner(string) (owner core.Origin, known bool) {
+func (m peers) Owner(string) (owner engine.Origin, known bool) {
 	m.pair.mu.Lock()
 	defer m.pair.mu.Unlock()
 	for origin, offered := range m.pair.offers {
@@ -79,16 +79,16 @@ func (m peers) Owner(string) (owner core.Origin, known bool) {
 	return owner, true
 }
 
-func (peers) Await(_ uint64, done func(core.Durability, error)) { done(core.DurableLocal, nil) }
-func (peers) Accepting() error                                  { return nil }
-func (peers) Present([]core.Presence)                           {}
-func (peers) Relay(any)                                         {}
-func (peers) Expects(core.Origin) bool                          { return false }
-func (peers) Ready() bool                                       { return true }
+func (peers) Await(_ uint64, done func(engine.Durability, error)) { done(engine.DurableLocal, nil) }
+func (peers) Accepting() error                                    { return nil }
+func (peers) Present([]engine.Presence)                           {}
+func (peers) Relay(any)                                           {}
+func (peers) Expects(engine.Origin) bool                          { return false }
+func (peers) Ready() bool                                         { return true }
 
 // newPair returns a running pair. It stops when the test ends.
 func newPair(t *testing.T) *pair {
-	p := &pair{t: t, written: make(chan struct{}, 1), offers: map[core.Origin]bool{}}
+	p := &pair{t: t, written: make(chan struct{}, 1), offers: map[engine.Origin]bool{}}
 	p.service = pushservice.New("http://10.1.0.1", func(err error) { t.Error(err) })
 	listener, server := pipenet.Listen(), &http.Server{Handler: p.service}
 	go server.Serve(listener)
@@ -139,7 +139,7 @@ func (p *pair) start(members ...*member) {
 	log := slog.New(slog.DiscardHandler)
 	for _, m := range members {
 		m.origin = m.OpenStore().Origin()
-		m.Start(core.Config{Logger: log, Peers: peers{p, m.origin}})
+		m.Start(engine.Config{Logger: log, Peers: peers{p, m.origin}})
 		p.link(m, true)
 	}
 	p.exchange()
@@ -185,7 +185,7 @@ func (p *pair) owner() *member {
 }
 
 // do runs an operation of package notify or later.
-func (m *member) do(who *core.Identity, id string, room core.ID, input string) {
+func (m *member) do(who *engine.Identity, id string, room engine.ID, input string) {
 	m.pair.t.Helper()
 	all := slices.Concat(notify.Feature.Operations, later.Feature.Operations)
 	op := all[slices.IndexFunc(all, func(op feature.Operation) bool { return op.ID == id })]
@@ -193,7 +193,7 @@ func (m *member) do(who *core.Identity, id string, room core.ID, input string) {
 	synctest.Wait()
 }
 
-func (m *member) subscribe(who *core.Identity) *browser {
+func (m *member) subscribe(who *engine.Identity) *browser {
 	call := &feature.Call{Engine: m.Engine, Who: who}
 	key, err := publicKey(bg, call, feature.None{})
 	m.Must(err)
@@ -230,7 +230,7 @@ func TestHandOver(t *testing.T) {
 		ann, bob := n.AddUser("ann"), n.AddUser("bob")
 		hall, ofAnn, ofBob := n.AddRoom("hall", ann, bob), n.subscribe(ann), n.subscribe(bob)
 		n.AddPost(ann, hall, "@bob waits")
-		n.do(bob, "postponeNotifications", core.ID{}, "")
+		n.do(bob, "postponeNotifications", engine.ID{}, "")
 		n.AddPost(bob, hall, "@ann passes")
 		ofAnn.expect(30*time.Second, "@ann passes")
 		p.stop(n)

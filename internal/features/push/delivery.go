@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
@@ -78,7 +78,7 @@ func (s *Sender) settle(ctx context.Context, to deviceID, batch []message) (outc
 }
 
 // postpone moves the messages that a user's client has postponed to the end of their wait.
-func (s *Sender) postpone(user core.ID, owed []message) error {
+func (s *Sender) postpone(user engine.ID, owed []message) error {
 	through, err := s.rule.PostponedThrough(user)
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ type choice struct {
 
 // choose returns those of some messages that are owed to a user now, and the one to show: the newest
 // mention, or else the newest.
-func (s *Sender) choose(user core.ID, batch []message) (owed []message, best choice, _ error) {
+func (s *Sender) choose(user engine.ID, batch []message) (owed []message, best choice, _ error) {
 	for _, m := range slices.Backward(batch) {
 		c, err := s.decide(m.News, user)
 		if err != nil {
@@ -126,7 +126,7 @@ func (s *Sender) choose(user core.ID, batch []message) (owed []message, best cho
 	return owed, best, nil
 }
 
-func (s *Sender) decide(news notify.News, user core.ID) (choice, error) {
+func (s *Sender) decide(news notify.News, user engine.ID) (choice, error) {
 	subject, err := s.rule.Load(news)
 	if err != nil || subject == nil {
 		return choice{}, err
@@ -139,12 +139,12 @@ func (s *Sender) decide(news notify.News, user core.ID) (choice, error) {
 }
 
 // notificationOf returns the notification of a message for one of a user's devices.
-func (s *Sender) notificationOf(user core.ID, sub *subscription, c choice) (notification, error) {
-	authors, err := s.engine.UsersIn(&core.Identity{User: user}, c.Room, []core.ID{c.Content.User})
+func (s *Sender) notificationOf(user engine.ID, sub *subscription, c choice) (notification, error) {
+	authors, err := s.engine.UsersIn(&engine.Identity{User: user}, c.Room, []engine.ID{c.Content.User})
 	if err != nil {
 		return notification{}, err
 	}
-	var author core.User
+	var author engine.User
 	if len(authors) > 0 {
 		author = authors[0]
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
@@ -27,7 +27,7 @@ const (
 
 // PushResult is the result of handing a notification to a device's push service.
 type PushResult struct {
-	At core.Time `json:"at"`
+	At engine.Time `json:"at"`
 	// Result is accepted if the service has taken it. After unreachable and failed the server retries for a
 	// day. After refused it does not, and after gone the device must subscribe again.
 	Result string `json:"result" schema:"enum=accepted|unreachable|failed|refused|gone"`
@@ -36,11 +36,11 @@ type PushResult struct {
 
 // PushDevice is a device that has subscribed.
 type PushDevice struct {
-	ID      string    `json:"id"`
-	Service string    `json:"service"`         // the host name of its push service
-	Agent   string    `json:"agent,omitempty"` // the User-Agent of its sign-in
-	Current bool      `json:"current"`         // it has subscribed with the sign-in of this request
-	Expires core.Time `json:"expires_at"`      // unless its sign-in is renewed
+	ID      string      `json:"id"`
+	Service string      `json:"service"`         // the host name of its push service
+	Agent   string      `json:"agent,omitempty"` // the User-Agent of its sign-in
+	Current bool        `json:"current"`         // it has subscribed with the sign-in of this request
+	Expires engine.Time `json:"expires_at"`      // unless its sign-in is renewed
 	// LastPush is absent before the first. In a cluster, a later push with the same result may take an hour to appear.
 	LastPush *PushResult `json:"last_push,omitempty"`
 }
@@ -72,15 +72,15 @@ func listDevices(_ context.Context, c *feature.Call, _ feature.None) (PushDevice
 }
 
 // senderOf returns nil if the node sends no pushes.
-func senderOf(e *core.Engine) *Sender {
-	s := core.Slot[Sender](e).Load()
+func senderOf(e *engine.Engine) *Sender {
+	s := engine.Slot[Sender](e).Load()
 	if s == nil || s.client.Off() {
 		return nil
 	}
 	return s
 }
 
-func devicesOf(e *core.Engine, who *core.Identity, known *statuses) ([]PushDevice, error) {
+func devicesOf(e *engine.Engine, who *engine.Identity, known *statuses) ([]PushDevice, error) {
 	records, err := subscriptions.List(e.Store(), ofUser(who.User))
 	if err != nil {
 		return nil, err
@@ -120,12 +120,12 @@ type PushTest struct {
 	ID string `json:"id"` // from the list of devices; any other has the result gone
 }
 
-var errOff = &core.Error{Code: core.CodeConflict, Message: "this server sends no pushes: its operator has set --outbound off"}
+var errOff = &engine.Error{Code: engine.CodeConflict, Message: "this server sends no pushes: its operator has set --outbound off"}
 
 // testDevice ignores the user's preferences, because they have asked for it.
 func testDevice(ctx context.Context, c *feature.Call, in PushTest) (PushResult, error) {
 	c.Receipt.Position = c.Engine.Position()
-	to, ended := deviceID{c.Who.User, in.ID}, PushResult{At: core.Time(time.Now().UnixMilli()), Result: gone}
+	to, ended := deviceID{c.Who.User, in.ID}, PushResult{At: engine.Time(time.Now().UnixMilli()), Result: gone}
 	if len(in.ID) != deviceKeySize {
 		return ended, nil
 	}
@@ -141,7 +141,7 @@ func testDevice(ctx context.Context, c *feature.Call, in PushTest) (PushResult, 
 		return ended, nil
 	}
 	if wait, ok := s.tests.Allow(to.user); !ok {
-		return PushResult{}, core.RateError(wait)
+		return PushResult{}, engine.RateError(wait)
 	}
 	test := newNotice(&sub, "test", "klatch", "Notifications work on this device.")
 	r, err := s.deliver(ctx, to, &sub, notification{payload: test, lifetime: testLifetime})

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/renewal"
 )
 
-func (s *site) devices(who *core.Identity) PushDeviceList {
+func (s *site) devices(who *engine.Identity) PushDeviceList {
 	list, err := listDevices(bg, s.as(who), feature.None{})
 	s.done(err)
 	return list
@@ -32,10 +32,10 @@ func TestListOfDevices(t *testing.T) {
 				t.Errorf("the last push is %+v, not %+v", got, want)
 			}
 		}
-		push := func() core.Time {
+		push := func() engine.Time {
 			s.post(s.hall, "@bob")
 			wait(settled)
-			return core.Time(time.Now().Add(delay - settled).UnixMilli())
+			return engine.Time(time.Now().Add(delay - settled).UnixMilli())
 		}
 		expect(PushResult{push(), accepted, http.StatusCreated})
 		stored, _ := statusRecords.List(s.Store(), ofUser(who.User))
@@ -52,8 +52,8 @@ func TestListOfDevices(t *testing.T) {
 		s.crash()
 		expect(PushResult{at, refused, http.StatusForbidden})
 
-		s.call(who, "setPause", core.ID{}, `{"duration_s":600}`)
-		s.call(who, "setNotificationSettings", core.ID{}, `{"level":"nothing","quiet_hours":{"from":"23:00","to":"07:00","time_zone":"UTC"}}`)
+		s.call(who, "setPause", engine.ID{}, `{"duration_s":600}`)
+		s.call(who, "setNotificationSettings", engine.ID{}, `{"level":"nothing","quiet_hours":{"from":"23:00","to":"07:00","time_zone":"UTC"}}`)
 		if got := strings.Join(s.devices(who).SilencedBy, " "); got != "pause quiet_hours level" {
 			t.Errorf("silenced by %q", got)
 		}
@@ -68,13 +68,13 @@ func TestTestPush(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		phone := s.subscribe(s.bob)
 		id := s.devices(s.bob).Items[0].ID
-		expect := func(who *core.Identity, want string) {
+		expect := func(who *engine.Identity, want string) {
 			t.Helper()
 			if got, err := testDevice(bg, s.as(who), PushTest{id}); err != nil || got.Result != want {
 				t.Errorf("got %+v, %v; want %s", got, err, want)
 			}
 		}
-		s.call(s.bob, "setPause", core.ID{}, `{"duration_s":600}`)
+		s.call(s.bob, "setPause", engine.ID{}, `{"duration_s":600}`)
 		expect(s.bob, accepted)
 		expect(s.ann, gone)
 		if p := phone.expect(0, "Notifications work on this device.")[0]; !strings.Contains(string(p.Payload), `"data":{"kind":"test"}`) {
@@ -84,7 +84,7 @@ func TestTestPush(t *testing.T) {
 		for range testRate.Burst - 1 {
 			expect(s.bob, failed)
 		}
-		if _, err := testDevice(bg, s.as(s.bob), PushTest{id}); core.AsError(err).Code != core.CodeRateLimited {
+		if _, err := testDevice(bg, s.as(s.bob), PushTest{id}); engine.AsError(err).Code != engine.CodeRateLimited {
 			t.Errorf("one test too many: %v", err)
 		}
 
@@ -128,7 +128,7 @@ func TestEndOfSignIn(t *testing.T) {
 		}
 
 		// During a pause the warning waits for its last chance.
-		s.call(s.bob, "setPause", core.ID{}, `{"duration_s":86400}`)
+		s.call(s.bob, "setPause", engine.ID{}, `{"duration_s":86400}`)
 		phone.expect(53 * time.Minute)
 		phone.expect(10*time.Minute, warning)
 	})

@@ -17,7 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.uber.org/goleak"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -50,8 +50,8 @@ type site struct {
 	config   Config
 	services map[string]*pushservice.Service // by host
 	sender   *Sender
-	ann, bob *core.Identity
-	hall     core.ID
+	ann, bob *engine.Identity
+	hall     engine.ID
 
 	tokenLifetime time.Duration // from the next start
 
@@ -110,7 +110,7 @@ func (s *site) dials() []string {
 
 func (s *site) open() {
 	log := slog.New(slog.NewTextHandler(s, nil))
-	s.Start(core.Config{Logger: log, TokenLifetime: s.tokenLifetime})
+	s.Start(engine.Config{Logger: log, TokenLifetime: s.tokenLifetime})
 	rule := notify.NewRule(s.Engine, delay)
 	s.OnStop(rule.Close)
 	s.sender = startSender(s.Engine, rule, s.config, log)
@@ -140,18 +140,18 @@ func (s *site) done(results ...any) {
 }
 
 // user returns an identity like that of another backend's token.
-func (s *site) user(name string) *core.Identity {
-	a, _, err := accounts.AddAccount(bg, s.Engine, core.TheOperator, accounts.NewAccount{Username: name, Subject: name})
+func (s *site) user(name string) *engine.Identity {
+	a, _, err := accounts.AddAccount(bg, s.Engine, engine.TheOperator, accounts.NewAccount{Username: name, Subject: name})
 	s.done(err)
-	return &core.Identity{User: a.ID}
+	return &engine.Identity{User: a.ID}
 }
 
 // signIn returns another device's identity of a user.
-func (s *site) signIn(name string) *core.Identity {
+func (s *site) signIn(name string) *engine.Identity {
 	id, err := s.Store().UserNamed(name)
 	s.done(err)
 	if phc, _, _ := s.Store().Credentials(id); phc == "" {
-		s.done(accounts.ChangeAccount(bg, s.Engine, core.TheOperator, id, accounts.AccountChange{Password: new("a long password")}))
+		s.done(accounts.ChangeAccount(bg, s.Engine, engine.TheOperator, id, accounts.AccountChange{Password: new("a long password")}))
 	}
 	_, token, err := accounts.Login(bg, s.Engine, name, "a long password", "test")
 	s.done(err)
@@ -160,38 +160,38 @@ func (s *site) signIn(name string) *core.Identity {
 	return who
 }
 
-func (s *site) room(name string, members ...*core.Identity) core.ID {
-	return s.AddRoom(name, append([]*core.Identity{s.ann}, members...)...)
+func (s *site) room(name string, members ...*engine.Identity) engine.ID {
+	return s.AddRoom(name, append([]*engine.Identity{s.ann}, members...)...)
 }
 
 // direct returns the room of ann and a user.
-func (s *site) direct(with *core.Identity) core.ID {
-	r, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []core.ID{with.User})
+func (s *site) direct(with *engine.Identity) engine.ID {
+	r, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []engine.ID{with.User})
 	s.done(err)
 	return r.ID
 }
 
-func (s *site) postAs(who *core.Identity, n core.NewMessage) core.ID {
+func (s *site) postAs(who *engine.Identity, n engine.NewMessage) engine.ID {
 	s.t.Helper()
 	m, _, err := s.Post(bg, who, n)
 	s.done(err)
 	return m.ID
 }
 
-func (s *site) post(room core.ID, body string) core.ID {
+func (s *site) post(room engine.ID, body string) engine.ID {
 	s.t.Helper()
-	return s.postAs(s.ann, core.NewMessage{Room: room, Body: body})
+	return s.postAs(s.ann, engine.NewMessage{Room: room, Body: body})
 }
 
 // call runs an operation of package notify or seen with an input in JSON.
-func (s *site) call(who *core.Identity, id string, room core.ID, input string) {
+func (s *site) call(who *engine.Identity, id string, room engine.ID, input string) {
 	s.t.Helper()
 	all := slices.Concat(notify.Feature.Operations, seen.Feature.Operations)
 	op := all[slices.IndexFunc(all, func(op feature.Operation) bool { return op.ID == id })]
 	s.done(op.Run(bg, &feature.Call{Engine: s.Engine, Who: who, Room: room}, func(in any) error { return json.Unmarshal([]byte(input), in) }))
 }
 
-func (s *site) as(who *core.Identity) *feature.Call {
+func (s *site) as(who *engine.Identity) *feature.Call {
 	return &feature.Call{Engine: s.Engine, Who: who}
 }
 
@@ -203,9 +203,9 @@ type browser struct {
 	taken int
 }
 
-func (s *site) subscribe(who *core.Identity) *browser { return s.subscribeAt("10.1.0.1", who) }
+func (s *site) subscribe(who *engine.Identity) *browser { return s.subscribeAt("10.1.0.1", who) }
 
-func (s *site) subscribeAt(host string, who *core.Identity) *browser {
+func (s *site) subscribeAt(host string, who *engine.Identity) *browser {
 	s.t.Helper()
 	key, err := publicKey(bg, s.as(who), feature.None{})
 	s.done(err)
@@ -215,10 +215,10 @@ func (s *site) subscribeAt(host string, who *core.Identity) *browser {
 	return d
 }
 
-func (s *site) subscriptionsOf(who *core.Identity) int {
+func (s *site) subscriptionsOf(who *engine.Identity) int {
 	list, err := subscriptions.List(s.Store(), ofUser(who.User))
 	s.done(err)
-	return len(slices.DeleteFunc(list, func(r core.Record[subscription]) bool { return r.Value.Gone }))
+	return len(slices.DeleteFunc(list, func(r engine.Record[subscription]) bool { return r.Value.Gone }))
 }
 
 func wait(d time.Duration) {

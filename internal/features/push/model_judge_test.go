@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 )
 
@@ -14,9 +14,9 @@ const promised = 3 * time.Minute
 
 // debt is a message that should notify a person.
 type debt struct {
-	core.Message
+	engine.Message
 	to           *person
-	conversation core.ID
+	conversation engine.ID
 	posted       time.Time
 	seenAt       time.Time
 	silenced     bool      // at some time since it was posted

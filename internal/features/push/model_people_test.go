@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/features/renewal"
@@ -20,12 +20,12 @@ const sessionLifetime = 30 * 24 * time.Hour
 type person struct {
 	*world
 	name           string
-	id             *core.Identity
+	id             *engine.Identity
 	desktop, phone *gadget
 	zone           string
-	muted          map[core.ID]bool
+	muted          map[engine.ID]bool
 
-	shown     core.ID // the room on the desktop's screen; zero while the page is closed
+	shown     engine.ID // the room on the desktop's screen; zero while the page is closed
 	lastInput time.Time
 }
 
@@ -68,7 +68,7 @@ func (p *person) use(d *gadget) *gadget {
 	return d
 }
 
-func (p *person) open(room core.ID) {
+func (p *person) open(room engine.ID) {
 	p.shown = room
 	p.touch()
 }
@@ -83,7 +83,7 @@ func (p *person) touch() {
 	p.read(func(d *debt) bool { return d.conversation == p.shown })
 }
 
-func (p *person) closePage() { p.shown = core.ID{} }
+func (p *person) closePage() { p.shown = engine.ID{} }
 
 // checkPhone reads everything. Dan's phone lies in a drawer for longer than its session lasts.
 func (p *person) checkPhone() {
@@ -110,7 +110,7 @@ func (p *person) read(shows func(*debt) bool) {
 	synctest.Wait()
 }
 
-func (p *person) mute(room core.ID, on bool) {
+func (p *person) mute(room engine.ID, on bool) {
 	p.muted[room] = on
 	p.node().do(p.id, "changeRoomPreferences", room, fmt.Sprintf(`{"muted":%t}`, on))
 }
@@ -121,7 +121,7 @@ func (p *person) travel() {
 		return
 	}
 	p.zone = pick(p.rng, "Europe/Berlin", "America/New_York", "Asia/Tokyo")
-	p.node().do(p.id, "setNotificationSettings", core.ID{}, fmt.Sprintf(`{"quiet_hours":{"from":"23:00","to":"06:00","time_zone":%q}}`, p.zone))
+	p.node().do(p.id, "setNotificationSettings", engine.ID{}, fmt.Sprintf(`{"quiet_hours":{"from":"23:00","to":"06:00","time_zone":%q}}`, p.zone))
 }
 
 func (p *person) isQuiet(t time.Time) bool {
@@ -133,7 +133,7 @@ func (p *person) isQuiet(t time.Time) bool {
 }
 
 // post sends a message that should notify. The page cannot know whether its person has left.
-func (w *world) post(from, to *person, n core.NewMessage) *debt {
+func (w *world) post(from, to *person, n engine.NewMessage) *debt {
 	from.read(func(d *debt) bool { return d.conversation == n.Room }) // they are in that room
 	node := w.node()
 	m, _, err := node.Post(bg, from.id, n)
@@ -147,7 +147,7 @@ func (w *world) post(from, to *person, n core.NewMessage) *debt {
 	idle := time.Since(to.lastInput)
 	if !to.shown.IsZero() && (idle < 2*time.Minute || to.shown == d.conversation && idle < 30*time.Minute) {
 		d.note = " after postponing"
-		w.node().do(to.id, "postponeNotifications", core.ID{}, "")
+		w.node().do(to.id, "postponeNotifications", engine.ID{}, "")
 	}
 	return d
 }
@@ -156,13 +156,13 @@ func (w *world) post(from, to *person, n core.NewMessage) *debt {
 func (w *world) mentionBeforeScheduledReply(from, to *person) {
 	n := w.node()
 	root := n.AddPost(from.id, w.hall, "a thread").ID
-	n.do(to.id, "addLater", core.ID{}, fmt.Sprintf(`{"kind":"message","room":"%s","message":"%s","thread_only":true,"in_s":60,"body":"later"}`, w.hall, root))
+	n.do(to.id, "addLater", engine.ID{}, fmt.Sprintf(`{"kind":"message","room":"%s","message":"%s","thread_only":true,"in_s":60,"body":"later"}`, w.hall, root))
 	n.Succeeds(n.FollowThread(bg, from.id, w.hall, root, false))
 	w.pass(time.Minute)
-	w.post(from, to, core.NewMessage{Room: w.hall, Body: "@" + to.name, ReplyTo: root, ThreadOnly: true}).note = " after a scheduled reply"
+	w.post(from, to, engine.NewMessage{Room: w.hall, Body: "@" + to.name, ReplyTo: root, ThreadOnly: true}).note = " after a scheduled reply"
 	w.pass(2 * time.Second)
 	n.Must(later.FireDue(bg, n.Engine, func() bool { return true }))
-	if m, err := n.Store().Message(w.hall, root, core.ID{}); err != nil || m.Thread.Replies != 2 {
+	if m, err := n.Store().Message(w.hall, root, engine.ID{}); err != nil || m.Thread.Replies != 2 {
 		w.fatalf("the scheduled reply was not sent: %+v, %v", m.Thread, err)
 	}
 }

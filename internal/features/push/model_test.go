@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
@@ -44,8 +44,8 @@ type world struct {
 	seed   uint64
 	day    int
 	people []*person
-	hall   core.ID
-	direct map[[2]*person]core.ID
+	hall   engine.ID
+	direct map[[2]*person]engine.ID
 
 	debts     []*debt
 	tally     map[string]int
@@ -55,13 +55,13 @@ type world struct {
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
-	w := &world{pair: newPair(t), rng: rand.New(rand.NewPCG(seed, 98)), seed: seed, direct: map[[2]*person]core.ID{}, tally: map[string]int{}}
+	w := &world{pair: newPair(t), rng: rand.New(rand.NewPCG(seed, 98)), seed: seed, direct: map[[2]*person]engine.ID{}, tally: map[string]int{}}
 	n := w.members[0]
-	var all []*core.Identity
+	var all []*engine.Identity
 	for _, name := range []string{"ann", "bob", "cyd", "dan"} {
-		p := &person{world: w, name: name, id: &core.Identity{User: n.AddUser(name).User}, muted: map[core.ID]bool{}}
+		p := &person{world: w, name: name, id: &engine.Identity{User: n.AddUser(name).User}, muted: map[engine.ID]bool{}}
 		for _, other := range w.people {
-			r, _, err := rooms.DirectRoom(bg, n.Engine, p.id, []core.ID{other.id.User})
+			r, _, err := rooms.DirectRoom(bg, n.Engine, p.id, []engine.ID{other.id.User})
 			n.Must(err)
 			w.direct[[2]*person{p, other}], w.direct[[2]*person{other, p}] = r.ID, r.ID
 		}
@@ -133,9 +133,9 @@ func (w *world) step() {
 	other := pick(w.rng, slices.DeleteFunc(slices.Clone(w.people), func(o *person) bool { return o == p })...)
 	switch n := w.rng.IntN(100); {
 	case n < 25:
-		w.post(p, other, core.NewMessage{Room: w.direct[[2]*person{p, other}], Body: "direct"})
+		w.post(p, other, engine.NewMessage{Room: w.direct[[2]*person{p, other}], Body: "direct"})
 	case n < 40:
-		w.post(p, other, core.NewMessage{Room: w.hall, Body: "@" + other.name})
+		w.post(p, other, engine.NewMessage{Room: w.hall, Body: "@" + other.name})
 	case n < 45:
 		w.mentionBeforeScheduledReply(p, other)
 	case n < 60:

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/text/markup"
 )
@@ -30,18 +30,18 @@ type payload struct {
 		Timestamp int64  `json:"timestamp"`
 		AppBadge  int    `json:"app_badge,omitempty"` // where Safari 18 reads it (WebKit bug 293457)
 		Data      struct {
-			Room    core.ID `json:"room,omitzero"`
-			Message core.ID `json:"message,omitzero"`
-			Thread  core.ID `json:"thread,omitzero"`
-			Call    string  `json:"call,omitempty"` // ringing or missed
-			Kind    string  `json:"kind,omitempty"` // of a notification about no message
+			Room    engine.ID `json:"room,omitzero"`
+			Message engine.ID `json:"message,omitzero"`
+			Thread  engine.ID `json:"thread,omitzero"`
+			Call    string    `json:"call,omitempty"` // ringing or missed
+			Kind    string    `json:"kind,omitempty"` // of a notification about no message
 		} `json:"data"`
 	} `json:"notification"`
 }
 
 // tagOf returns the conversation of news: its room or, if only its thread shows it, the root. A call is
 // its own conversation.
-func tagOf(n notify.News) core.ID {
+func tagOf(n notify.News) engine.ID {
 	if n.Call {
 		return n.Message
 	}
@@ -51,7 +51,7 @@ func tagOf(n notify.News) core.ID {
 	return n.Room
 }
 
-func newPayload(sub *subscription, s *notify.Subject, author core.User) *payload {
+func newPayload(sub *subscription, s *notify.Subject, author engine.User) *payload {
 	p := &payload{WebPush: 8030}
 	n := &p.Notification
 	n.Title = shorten(cmp.Or(author.DisplayName, author.Username, "klatch"), maxName)
@@ -95,7 +95,7 @@ func (p *payload) encode() ([]byte, error) {
 }
 
 // summary returns a message as one line: its text, or else the names of its files.
-func summary(m *core.Message) string {
+func summary(m *engine.Message) string {
 	if text := markup.Summary(m.Body, maxBody); text != "" {
 		return text
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
 
@@ -28,7 +28,7 @@ func TestSummary(t *testing.T) {
 		"<b>snake_case_name</b> a[0](1)":           "<b>snake_case_name</b> a[0](1)",
 		"":                                         "plan.pdf, cat.png",
 	} {
-		if got := summary(&core.Message{Body: body, Files: []core.Attachment{{Name: "plan.pdf"}, {Name: "cat.png"}}}); got != want {
+		if got := summary(&engine.Message{Body: body, Files: []engine.Attachment{{Name: "plan.pdf"}, {Name: "cat.png"}}}); got != want {
 			t.Errorf("%q becomes %q, not %q", body, got, want)
 		}
 	}
@@ -36,19 +36,19 @@ func TestSummary(t *testing.T) {
 
 func TestForwardShowsNoAddress(t *testing.T) {
 	const page = "https://chat.invalid/"
-	id := core.ID{1}.String()
-	s := &notify.Subject{Content: core.Message{Body: "look\n" + page + "#/room/" + id + "/" + id}}
-	if got := newPayload(&subscription{PushSubscription: PushSubscription{PageURL: page}}, s, core.User{}).Notification.Body; got != "look ↪️" {
+	id := engine.ID{1}.String()
+	s := &notify.Subject{Content: engine.Message{Body: "look\n" + page + "#/room/" + id + "/" + id}}
+	if got := newPayload(&subscription{PushSubscription: PushSubscription{PageURL: page}}, s, engine.User{}).Notification.Body; got != "look ↪️" {
 		t.Errorf("the body is %q", got)
 	}
 }
 
 // checkPayload uses one text for the body and all names, with the longest URL.
 func checkPayload(t *testing.T, text string) {
-	id := core.ID{1}
+	id := engine.ID{1}
 	sub := &subscription{PushSubscription: PushSubscription{PageURL: strings.Repeat(`"`, maxPageURL)}}
-	subject := &notify.Subject{News: notify.News{Room: id, Message: id, Thread: id}, InRoom: core.Room{Title: text}, Content: core.Message{Body: text}}
-	largest := newPayload(sub, subject, core.User{DisplayName: text})
+	subject := &notify.Subject{News: notify.News{Room: id, Message: id, Thread: id}, InRoom: engine.Room{Title: text}, Content: engine.Message{Body: text}}
+	largest := newPayload(sub, subject, engine.User{DisplayName: text})
 	largest.AppBadge, largest.Notification.AppBadge = 99_999, 99_999
 	encoded, err := largest.encode()
 	var p payload

@@ -7,16 +7,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 const postponed = 150 * time.Second
 
 // show posts a message that Bob's page postpones.
-func (s *site) show(room core.ID, body string) core.ID {
+func (s *site) show(room engine.ID, body string) engine.ID {
 	id := s.post(room, body)
-	s.call(s.bob, "postponeNotifications", core.ID{}, "")
+	s.call(s.bob, "postponeNotifications", engine.ID{}, "")
 	return id
 }
 
@@ -86,15 +86,15 @@ func TestQuietDirectRoom(t *testing.T) {
 	for _, preference := range []string{`{"muted":true}`, `{"level":"mentions"}`} {
 		run(t, func(_ *testing.T, s *site) {
 			phone := s.subscribe(s.bob)
-			room, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []core.ID{s.bob.User, s.user("carl").User})
+			room, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []engine.ID{s.bob.User, s.user("carl").User})
 			s.done(err)
 			s.call(s.bob, "changeRoomPreferences", room.ID, preference)
 			root := s.post(room.ID, "root")
-			s.postAs(s.ann, core.NewMessage{Room: room.ID, Body: "a quote", ReplyTo: root})
-			s.postAs(s.ann, core.NewMessage{Room: room.ID, Body: "a reply", ReplyTo: root, ThreadOnly: true})
+			s.postAs(s.ann, engine.NewMessage{Room: room.ID, Body: "a quote", ReplyTo: root})
+			s.postAs(s.ann, engine.NewMessage{Room: room.ID, Body: "a reply", ReplyTo: root, ThreadOnly: true})
 			phone.expect(settled)
-			s.postAs(s.bob, core.NewMessage{Room: room.ID, Body: "joins", ReplyTo: root, ThreadOnly: true})
-			s.postAs(s.ann, core.NewMessage{Room: room.ID, Body: "for bob too", ReplyTo: root, ThreadOnly: true})
+			s.postAs(s.bob, engine.NewMessage{Room: room.ID, Body: "joins", ReplyTo: root, ThreadOnly: true})
+			s.postAs(s.ann, engine.NewMessage{Room: room.ID, Body: "for bob too", ReplyTo: root, ThreadOnly: true})
 			phone.expect(settled, "for bob too")
 		})
 	}
@@ -110,10 +110,10 @@ func TestLongOutage(t *testing.T) {
 		for range conversations {
 			root := s.post(s.hall, "root")
 			for range maxJobMessages {
-				s.postAs(s.ann, core.NewMessage{Room: s.hall, Body: "@bob", ReplyTo: root, ThreadOnly: true})
+				s.postAs(s.ann, engine.NewMessage{Room: s.hall, Body: "@bob", ReplyTo: root, ThreadOnly: true})
 			}
 		}
-		s.postAs(s.bob, core.NewMessage{Room: s.hall, Body: "@ann"})
+		s.postAs(s.bob, engine.NewMessage{Room: s.hall, Body: "@ann"})
 		up.expect(time.Hour, "@ann")
 		stored, err := backlogRecords.List(s.Store(), server)
 		if s.done(err); len(stored) != maxStored || len(attempts()) > 40 {

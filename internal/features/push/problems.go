@@ -3,7 +3,7 @@ package push
 import (
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
@@ -13,8 +13,8 @@ var problems = []feature.Problem{{
 	Consequence: "People whose chat is closed do not hear of new messages.",
 	Remedy: "Let the node reach the internet on port 443, directly or through `--outbound-proxy`. After 401 or 403, check its clock and `--push-contact`. After a 5xx status, wait: the node tries again. " +
 		"In a quiet chat the cause may be one person's device: the log names the user, and any delivered notification ends the problem." + outbound.ProxyAdvice,
-	Find: func(e *core.Engine, now time.Time) string {
-		if s := core.Slot[Sender](e).Load(); s != nil {
+	Find: func(e *engine.Engine, now time.Time) string {
+		if s := engine.Slot[Sender](e).Load(); s != nil {
 			return s.attempts.Failing(3, now.Add(-time.Hour)) // users choose endpoints, so single failures are normal
 		}
 		return ""

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
 
@@ -30,14 +30,14 @@ const (
 
 // deviceID names a subscription.
 type deviceID struct {
-	user core.ID
+	user engine.ID
 	key  string
 }
 
 // device has the jobs of a subscription. One runs at a time, so no user can occupy a service.
 type device struct {
 	deviceID
-	jobs    map[core.ID]*job // by tag; zero: the shared one
+	jobs    map[engine.ID]*job // by tag; zero: the shared one
 	running bool
 	parked  []*job // their turn came while another ran
 
@@ -48,7 +48,7 @@ type device struct {
 // job is a conversation on a device. It is waiting for its timer, in a line, parked or running.
 type job struct {
 	*device
-	tag       core.ID
+	tag       engine.ID
 	messages  []message // oldest first
 	notBefore time.Time
 	timer     *time.Timer // nil unless it is waiting
@@ -60,7 +60,7 @@ type job struct {
 type message struct {
 	notify.News
 	event     eventRef
-	since     core.Time // the oldest message that it stands for
+	since     engine.Time // the oldest message that it stands for
 	due       time.Time
 	rank      notify.Rank
 	bulk      bool
@@ -108,11 +108,11 @@ func (q *queue) add(to deviceID, m message) {
 	defer q.mu.Unlock()
 	d, tag := q.devices[to], tagOf(m.News)
 	if d == nil {
-		d = &device{deviceID: to, jobs: map[core.ID]*job{}}
+		d = &device{deviceID: to, jobs: map[engine.ID]*job{}}
 		q.devices[to] = d
 	}
 	if d.jobs[tag] == nil && !m.Call && (len(d.jobs) >= maxDeviceJobs || len(d.jobs) >= fewDeviceJobs && q.jobs >= maxJobs) {
-		tag = core.ID{}
+		tag = engine.ID{}
 	}
 	old := d.jobs[tag]
 	if old != nil && (!old.inBulk || m.bulk) {

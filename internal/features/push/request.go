@@ -11,7 +11,7 @@ import (
 
 	webpush "github.com/ergochat/webpush-go/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
@@ -77,7 +77,7 @@ func (s *Sender) deliver(ctx context.Context, to deviceID, sub *subscription, n 
 
 // replyOf classifies the result of a request. Microsoft's service throttles with 406.
 func replyOf(response outbound.Response, err error) reply {
-	r := reply{PushResult: PushResult{At: core.Time(time.Now().UnixMilli()), Status: response.Status}, retryAfter: response.RetryAfter}
+	r := reply{PushResult: PushResult{At: engine.Time(time.Now().UnixMilli()), Status: response.Status}, retryAfter: response.RetryAfter}
 	switch status := response.Status; {
 	case err != nil: // a blocked address looks the same, so that users cannot learn which names the server's network has
 		r.Result, r.temporary = unreachable, !errors.Is(err, outbound.ErrBlocked)
@@ -154,7 +154,7 @@ func (s *Sender) liveSubscription(ctx context.Context, to deviceID) (subscriptio
 // end removes a subscription or marks it as gone, unless its device has renewed it. After an error the
 // next message tries again.
 func (s *Sender) end(ctx context.Context, to deviceID, sub subscription, gone bool) {
-	_, err := s.engine.Update(ctx, func(u *core.Update) error {
+	_, err := s.engine.Update(ctx, func(u *engine.Update) error {
 		now, _, err := subscriptions.Get(u, ofUser(to.user), to.key)
 		if err != nil || now != sub {
 			return err

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
@@ -47,7 +47,7 @@ type Config struct {
 // Sender sends notifications while its node owns the consumer. Until somebody asks for the server's key
 // it is one sleeping goroutine.
 type Sender struct {
-	engine   *core.Engine
+	engine   *engine.Engine
 	rule     *notify.Rule
 	config   Config
 	client   *outbound.Client
@@ -56,7 +56,7 @@ type Sender struct {
 	backlog  backlog
 	statuses statuses
 	pace     *rate.Limiter
-	tests    *ratelimit.Limiter[core.ID]
+	tests    *ratelimit.Limiter[engine.ID]
 	tokens   tokens
 	warnings *ratelimit.Limiter[string]
 
@@ -71,7 +71,7 @@ type Sender struct {
 	attempts                          feature.Attempts
 }
 
-func startService(e *core.Engine, config Config) (stop func() error, err error) {
+func startService(e *engine.Engine, config Config) (stop func() error, err error) {
 	rule, err := notify.RuleOf(e)
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func startService(e *core.Engine, config Config) (stop func() error, err error) 
 }
 
 // startSender starts a sender. Close it before the engine.
-func startSender(e *core.Engine, rule *notify.Rule, config Config, log *slog.Logger) *Sender {
+func startSender(e *engine.Engine, rule *notify.Rule, config Config, log *slog.Logger) *Sender {
 	ctx, cancel := context.WithCancel(context.Background())
 	requests, cancelRequests := context.WithCancel(context.Background())
 	config.AllowFlag = "--push-allow"
@@ -88,19 +88,19 @@ func startSender(e *core.Engine, rule *notify.Rule, config Config, log *slog.Log
 		engine: e, rule: rule, badgeHosts: ".push.apple.com", config: config, client: outbound.New(config.Config), log: log,
 		pace: rate.NewLimiter(bulkRate*requestCost, requestCost), cancel: cancel, cancelRequests: cancelRequests,
 		warnings: ratelimit.NewLimiter[string](ratelimit.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
-		tests:    ratelimit.NewLimiter[core.ID](testRate, time.Now),
+		tests:    ratelimit.NewLimiter[engine.ID](testRate, time.Now),
 		backlog:  backlog{elected: make(chan struct{}, 1), known: map[string]backlogPart{}},
 		statuses: statuses{engine: e, pending: map[deviceID]pendingStatus{}},
 	}
 	s.queue = queue{ctx: requests, run: s.run, devices: map[deviceID]*device{}, services: map[string]*service{}}
-	core.Slot[Sender](e).Store(s)
+	engine.Slot[Sender](e).Store(s)
 	s.running.Go(func() { s.consume(ctx) })
 	return s
 }
 
 // Close stores the backlog for the next owner of the consumer, and cancels the requests that still run.
 func (s *Sender) Close() error {
-	core.Slot[Sender](s.engine).Store(nil)
+	engine.Slot[Sender](s.engine).Store(nil)
 	s.cancel()
 	s.running.Wait()
 	s.cancelRequests()
@@ -160,7 +160,7 @@ func (s *Sender) consume(ctx context.Context) {
 		key, err := oldestKey(s.engine.Store())
 		if key != "" {
 			var stop func()
-			stop, err = s.engine.Consume(core.Consumer{
+			stop, err = s.engine.Consume(engine.Consumer{
 				Name: consumerName, Kinds: notify.Kinds, Interval: readInterval,
 				Handle: s.handle, Unfinished: s.queue.unfinished, OnOwnership: s.setOwner,
 			})
@@ -185,22 +185,22 @@ func (s *Sender) consume(ctx context.Context) {
 }
 
 // handle makes the jobs of an event.
-func (s *Sender) handle(_ context.Context, ev *core.Event) error {
+func (s *Sender) handle(_ context.Context, ev *engine.Event) error {
 	return s.eachDevice(ev, s.queue.add)
 }
 
 // eachDevice calls add for each device to which an event may be owed.
-func (s *Sender) eachDevice(ev *core.Event, add func(deviceID, message)) error {
+func (s *Sender) eachDevice(ev *engine.Event, add func(deviceID, message)) error {
 	news, audience, err := s.rule.Candidates(ev)
 	if err != nil || len(audience.Users) == 0 || time.Since(news.At.Std()) > lifetime {
 		return err
 	}
 	now := time.Now()
 	m := message{News: news, event: eventRef{ev.ID(), ev.Seq}, due: now.Add(max(0, s.rule.Wait(news)))}
-	m.since = min(news.At, core.Time(now.UnixMilli())) // its node's clock may be ahead
+	m.since = min(news.At, engine.Time(now.UnixMilli())) // its node's clock may be ahead
 	if news.Call {
 		m.due = now
-		audience.Users = slices.DeleteFunc(audience.Users, func(user core.ID) bool { return audience.Rank(user) != notify.Named })
+		audience.Users = slices.DeleteFunc(audience.Users, func(user engine.ID) bool { return audience.Rank(user) != notify.Named })
 	}
 	due, spacing := m.due, time.Duration(0)
 	for i, user := range audience.Users {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -33,8 +33,8 @@ func TestNotification(t *testing.T) {
 		}
 
 		s.crash()
-		root := s.postAs(s.bob, core.NewMessage{Room: s.hall, Body: "a question"})
-		s.postAs(s.ann, core.NewMessage{Room: s.hall, Body: "an answer", ReplyTo: root, ThreadOnly: true})
+		root := s.postAs(s.bob, engine.NewMessage{Room: s.hall, Body: "a question"})
+		s.postAs(s.ann, engine.NewMessage{Room: s.hall, Body: "an answer", ReplyTo: root, ThreadOnly: true})
 		reply := phone.expect(settled, "an answer")[0]
 		if n := reply.Notification; n.Tag != root.String() || n.Data.Thread != root.String() {
 			t.Errorf("%s", reply.Payload)
@@ -53,25 +53,27 @@ func TestNotification(t *testing.T) {
 // What happens during the delay, or while the service is down, decides what is sent.
 func TestStateWhenSending(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(s *site, id core.ID)
+		change func(s *site, id engine.ID)
 		want   []string
 	}{
-		"edited":          {func(s *site, id core.ID) { s.done(s.Edit(bg, s.ann, s.hall, id, "@bob new")) }, []string{"@bob new"}},
-		"mention removed": {func(s *site, id core.ID) { s.done(s.Edit(bg, s.ann, s.hall, id, "nobody")) }, nil},
-		"deleted":         {func(s *site, id core.ID) { s.done(s.Delete(bg, s.ann, s.hall, id)) }, nil},
-		"read":            {func(s *site, id core.ID) { s.done(s.MarkRead(bg, s.bob, s.hall, id)) }, nil},
-		"active":          {func(s *site, _ core.ID) { s.call(s.bob, "reportActive", core.ID{}, "") }, nil},
-		"muted":           {func(s *site, _ core.ID) { s.call(s.bob, "changeRoomPreferences", s.hall, `{"muted":true}`) }, nil},
-		"removed":         {func(s *site, _ core.ID) { s.done(rooms.RemoveMember(bg, s.Engine, s.ann, s.hall, s.bob.User)) }, nil},
-		"author blocked":  {func(s *site, _ core.ID) { s.done(people.Block(bg, s.Engine, s.bob, s.ann.User, true)) }, nil},
-		"room deleted":    {func(s *site, _ core.ID) { s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, s.hall)) }, nil},
-		"account deleted": {func(s *site, _ core.ID) { s.done(accounts.DeleteAccount(bg, s.Engine, core.TheOperator, s.bob.User)) }, nil},
-		"expired": {func(s *site, _ core.ID) {
-			s.done(s.EnableExpiry(bg))
-			s.done(s.Expire(bg, s.hall, core.Time(time.Now().UnixMilli())))
+		"edited":          {func(s *site, id engine.ID) { s.done(s.Edit(bg, s.ann, s.hall, id, "@bob new")) }, []string{"@bob new"}},
+		"mention removed": {func(s *site, id engine.ID) { s.done(s.Edit(bg, s.ann, s.hall, id, "nobody")) }, nil},
+		"deleted":         {func(s *site, id engine.ID) { s.done(s.Delete(bg, s.ann, s.hall, id)) }, nil},
+		"read":            {func(s *site, id engine.ID) { s.done(s.MarkRead(bg, s.bob, s.hall, id)) }, nil},
+		"active":          {func(s *site, _ engine.ID) { s.call(s.bob, "reportActive", engine.ID{}, "") }, nil},
+		"muted":           {func(s *site, _ engine.ID) { s.call(s.bob, "changeRoomPreferences", s.hall, `{"muted":true}`) }, nil},
+		"removed":         {func(s *site, _ engine.ID) { s.done(rooms.RemoveMember(bg, s.Engine, s.ann, s.hall, s.bob.User)) }, nil},
+		"author blocked":  {func(s *site, _ engine.ID) { s.done(people.Block(bg, s.Engine, s.bob, s.ann.User, true)) }, nil},
+		"room deleted":    {func(s *site, _ engine.ID) { s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, s.hall)) }, nil},
+		"account deleted": {func(s *site, _ engine.ID) {
+			s.done(accounts.DeleteAccount(bg, s.Engine, engine.TheOperator, s.bob.User))
 		}, nil},
-		"disabled": {func(s *site, _ core.ID) {
-			s.done(accounts.ChangeAccount(bg, s.Engine, core.TheOperator, s.bob.User, accounts.AccountChange{Disabled: new(true)}))
+		"expired": {func(s *site, _ engine.ID) {
+			s.done(s.EnableExpiry(bg))
+			s.done(s.Expire(bg, s.hall, engine.Time(time.Now().UnixMilli())))
+		}, nil},
+		"disabled": {func(s *site, _ engine.ID) {
+			s.done(accounts.ChangeAccount(bg, s.Engine, engine.TheOperator, s.bob.User, accounts.AccountChange{Disabled: new(true)}))
 		}, nil},
 	} {
 		for _, after := range []time.Duration{time.Second, time.Minute} {
@@ -93,10 +95,10 @@ func TestStateWhenSending(t *testing.T) {
 func TestStreamThatWasReadEarly(t *testing.T) {
 	run(t, func(_ *testing.T, s *site) {
 		d, room := s.subscribe(s.bob), s.direct(s.bob)
-		id := s.postAs(s.ann, core.NewMessage{Room: room, Stream: true})
+		id := s.postAs(s.ann, engine.NewMessage{Room: room, Stream: true})
 		s.done(s.MarkRead(bg, s.bob, room, id))
 		d.expect(2 * delay)
-		s.done(s.Finish(bg, s.ann, room, id, core.MessageChange{Body: new("the answer")}, nil))
+		s.done(s.Finish(bg, s.ann, room, id, engine.MessageChange{Body: new("the answer")}, nil))
 		d.expect(settled, "the answer")
 	})
 }
@@ -160,7 +162,7 @@ func TestHangingDevice(t *testing.T) {
 		hanging, healthy := s.subscribe(s.bob), s.subscribe(carl)
 		hanging.RespondWith(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 		for range maxDeviceJobs + 10 {
-			s.postAs(s.ann, core.NewMessage{Room: s.hall, Body: "@bob", ReplyTo: s.post(s.hall, "root"), ThreadOnly: true})
+			s.postAs(s.ann, engine.NewMessage{Room: s.hall, Body: "@bob", ReplyTo: s.post(s.hall, "root"), ThreadOnly: true})
 		}
 		wait(time.Second)
 		s.post(s.direct(carl), "direct")
@@ -168,7 +170,7 @@ func TestHangingDevice(t *testing.T) {
 		if waiting := s.sender.Stats().Waiting; waiting != maxDeviceJobs+2 || len(s.dials()) != 2 {
 			t.Errorf("%d jobs, %d connections", waiting, len(s.dials()))
 		}
-		s.sender.queue.eachMessage(func(m *message) { m.At -= core.Time(lifetime.Milliseconds()) })
+		s.sender.queue.eachMessage(func(m *message) { m.At -= engine.Time(lifetime.Milliseconds()) })
 		wait(2 * maxBackoff)
 		q := &s.sender.queue
 		q.mu.Lock()
@@ -187,7 +189,7 @@ func TestRestart(t *testing.T) {
 				down, up := s.subscribe(s.bob), s.subscribe(s.ann)
 				down.fail(http.StatusBadGateway, "")
 				s.post(s.hall, "@bob waits")
-				s.postAs(s.bob, core.NewMessage{Room: s.direct(s.bob), Body: "passes"})
+				s.postAs(s.bob, engine.NewMessage{Room: s.direct(s.bob), Body: "passes"})
 				up.expect(settled, "passes")
 				s.post(s.direct(s.bob), "in the delay")
 				wait(time.Second)

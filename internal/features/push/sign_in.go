@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
 
@@ -20,10 +20,10 @@ const (
 	sweepRequests    = 8 // at a time
 )
 
-func (s *subscription) belongsTo(signIn core.SignIn) bool { return signIn.ID == s.SignIn }
+func (s *subscription) belongsTo(signIn engine.SignIn) bool { return signIn.ID == s.SignIn }
 
 // expiry returns when the subscription's sign-in ends, unless it is renewed again.
-func (s *subscription) expiry(e *core.Engine, user core.ID) (core.Time, error) {
+func (s *subscription) expiry(e *engine.Engine, user engine.ID) (engine.Time, error) {
 	if s.External {
 		return s.Expires, nil
 	}
@@ -38,12 +38,12 @@ func (s *subscription) expiry(e *core.Engine, user core.ID) (core.Time, error) {
 }
 
 // ended reports whether the sign-in that made a subscription is over.
-func (s *subscription) ended(e *core.Engine, user core.ID) (bool, error) {
+func (s *subscription) ended(e *engine.Engine, user engine.ID) (bool, error) {
 	signIn := s.SignIn
 	if signIn.IsZero() { // the day of its last renewal
-		signIn = core.MakeID(core.StampAt(s.Expires.Std().Add(-appLifetime)), 0)
+		signIn = engine.MakeID(engine.StampAt(s.Expires.Std().Add(-appLifetime)), 0)
 	}
-	if e.Refuses(&core.Identity{User: user, Token: signIn}) {
+	if e.Refuses(&engine.Identity{User: user, Token: signIn}) {
 		return true, nil
 	}
 	if !time.Now().After(s.Expires.Std()) {
@@ -57,7 +57,7 @@ func (s *subscription) ended(e *core.Engine, user core.ID) (bool, error) {
 }
 
 // isCurrent reports whether the device is still signed in, and no other user has subscribed it since.
-func (s *subscription) isCurrent(e *core.Engine, of deviceID) (bool, error) {
+func (s *subscription) isCurrent(e *engine.Engine, of deviceID) (bool, error) {
 	holder, _, err := holders.Get(e.Store(), server, of.key)
 	if err != nil || holder != of.user {
 		return false, err

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -24,12 +24,12 @@ const (
 )
 
 // statusRecords belong to users, and have the keys of subscriptions.
-var statusRecords = core.RecordType[status]{Name: "push.status", Owner: lifecycle.User, Personal: true}
+var statusRecords = engine.RecordType[status]{Name: "push.status", Owner: lifecycle.User, Personal: true}
 
 type status struct {
-	Last    PushResult `json:"last"`
-	Waiting waiting    `json:"waiting"`
-	Warned  core.Time  `json:"warned,omitzero"` // the end of the sign-in of which the device has been warned
+	Last    PushResult  `json:"last"`
+	Waiting waiting     `json:"waiting"`
+	Warned  engine.Time `json:"warned,omitzero"` // the end of the sign-in of which the device has been warned
 }
 
 // merge adds what another node knows.
@@ -43,7 +43,7 @@ func (s *status) merge(other status) {
 
 // statuses has the statuses that are not stored yet. It is safe for concurrent use.
 type statuses struct {
-	engine *core.Engine
+	engine *engine.Engine
 
 	mu      sync.Mutex
 	pending map[deviceID]pendingStatus
@@ -51,7 +51,7 @@ type statuses struct {
 
 type pendingStatus struct {
 	status
-	due core.Time
+	due engine.Time
 }
 
 func (c *statuses) read(of deviceID) (status, error) {
@@ -68,7 +68,7 @@ func (c *statuses) read(of deviceID) (status, error) {
 
 // note changes a status that read has returned.
 func (c *statuses) note(of deviceID, before, after status) {
-	due := before.Last.At + core.Time(statusMaxAge.Milliseconds())
+	due := before.Last.At + engine.Time(statusMaxAge.Milliseconds())
 	if after.Last.Result != before.Last.Result || after.Warned != before.Warned {
 		due = 0
 	}
@@ -123,9 +123,9 @@ func (c *statuses) store(ctx context.Context, batch []deviceID) error {
 		values[i] = c.pending[id].status
 	}
 	c.mu.Unlock()
-	_, err := c.engine.Update(ctx, func(u *core.Update) error {
+	_, err := c.engine.Update(ctx, func(u *engine.Update) error {
 		for i, id := range batch {
-			if err := storeStatus(u, id, values[i]); core.IgnoreNotFound(err) != nil {
+			if err := storeStatus(u, id, values[i]); engine.IgnoreNotFound(err) != nil {
 				return err
 			}
 		}
@@ -145,8 +145,8 @@ func (c *statuses) store(ctx context.Context, batch []deviceID) error {
 }
 
 // storeStatus returns ErrNotFound if the subscription has been removed.
-func storeStatus(u *core.Update, of deviceID, value status) error {
-	if _, err := u.Record(of.user, core.ID{}, subscriptions.Name, of.key); err != nil {
+func storeStatus(u *engine.Update, of deviceID, value status) error {
+	if _, err := u.Record(of.user, engine.ID{}, subscriptions.Name, of.key); err != nil {
 		return err
 	}
 	stored, _, err := statusRecords.Get(u, ofUser(of.user), of.key)
@@ -158,13 +158,13 @@ func storeStatus(u *core.Update, of deviceID, value status) error {
 }
 
 // removeStaleStatuses removes the statuses whose subscription an earlier release or a revocation has removed.
-func removeStaleStatuses(u *core.Update, owner core.RecordOwner, subscribed []core.Record[subscription]) error {
+func removeStaleStatuses(u *engine.Update, owner engine.RecordOwner, subscribed []engine.Record[subscription]) error {
 	list, err := statusRecords.List(u, owner)
 	if err != nil {
 		return err
 	}
 	for _, r := range list {
-		if slices.ContainsFunc(subscribed, func(s core.Record[subscription]) bool { return s.Key == r.Key }) {
+		if slices.ContainsFunc(subscribed, func(s engine.Record[subscription]) bool { return s.Key == r.Key }) {
 			continue
 		}
 		if err := statusRecords.Remove(u, owner, r.Key); err != nil {

@@ -16,7 +16,7 @@ import (
 
 	webpush "github.com/ergochat/webpush-go/v2"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
@@ -42,7 +42,7 @@ var Feature = feature.Feature{
 		Method: "POST", Path: "/push/key", Handler: feature.Handle(publicKey),
 	}, {
 		ID: "subscribePush", Access: feature.Account, Summary: "Send this device your notifications, until it signs out",
-		Method: "PUT", Path: "/me/push", Errors: []core.Code{core.CodeConflict}, Handler: feature.Handle(subscribe),
+		Method: "PUT", Path: "/me/push", Errors: []engine.Code{engine.CodeConflict}, Handler: feature.Handle(subscribe),
 		Example: `{"endpoint":"https://push.invalid/device","page_url":"https://chat.example.org/","keys":{"auth":"AAAAAAAAAAAAAAAAAAAAAA",
 			"p256dh":"BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU"}}`,
 	}, {
@@ -83,16 +83,16 @@ type PushEndpoint struct {
 }
 
 // subscriptions belong to users. See deviceKey.
-var subscriptions = core.RecordType[subscription](accounts.PushDevices)
+var subscriptions = engine.RecordType[subscription](accounts.PushDevices)
 
 type subscription struct {
 	PushSubscription
 	// SignIn is the sign-in with which it ends. If External, a token of another backend has made it,
 	// and the ID stands for the device alone; earlier versions stored none. The engine reads these
 	// fields to list the device among the sign-ins (internal/features/accounts/devices.go).
-	SignIn   core.ID   `json:"sign_in,omitzero"`
-	External bool      `json:"external,omitempty"`
-	Expires  core.Time `json:"expires"`
+	SignIn   engine.ID   `json:"sign_in,omitzero"`
+	External bool        `json:"external,omitempty"`
+	Expires  engine.Time `json:"expires"`
 	// Gone says that the push service no longer knows it. The browser may not have noticed, and must
 	// be told to subscribe anew.
 	Gone bool `json:"gone,omitempty"`
@@ -100,10 +100,10 @@ type subscription struct {
 
 // holders has the user who has last subscribed each device. Only they are notified there: the previous
 // user of a shared browser may never have signed out.
-var holders = core.RecordType[core.ID]{Name: "push.holder", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.WeakUser}}
+var holders = engine.RecordType[engine.ID]{Name: "push.holder", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.WeakUser}}
 
 // remove removes a user's subscription.
-func remove(u *core.Update, user core.ID, key string) error {
+func remove(u *engine.Update, user engine.ID, key string) error {
 	holder, _, err := holders.Get(u, server, key)
 	if err == nil && holder == user {
 		err = holders.Remove(u, server, key)
@@ -111,7 +111,7 @@ func remove(u *core.Update, user core.ID, key string) error {
 	return cmp.Or(err, statusRecords.Remove(u, ofUser(user), key), subscriptions.Remove(u, ofUser(user), key))
 }
 
-func ofUser(id core.ID) core.RecordOwner { return core.RecordOwner{User: id} }
+func ofUser(id engine.ID) engine.RecordOwner { return engine.RecordOwner{User: id} }
 
 // deviceKey returns the key of a subscription's record. It tells the push service without decrypting the
 // record, and nothing to a reader of an export.
@@ -147,10 +147,10 @@ func parseEndpoint(text string) (*url.URL, error) {
 
 // checkAddress refuses at once what could never be reached. A name is resolved only when it is used,
 // so that users cannot learn which names the server's network has.
-func checkAddress(ctx context.Context, e *core.Engine, endpoint *url.URL) error {
+func checkAddress(ctx context.Context, e *engine.Engine, endpoint *url.URL) error {
 	allowed := false
 	if ip, err := netip.ParseAddr(endpoint.Hostname()); err == nil {
-		if s := core.Slot[Sender](e).Load(); s != nil {
+		if s := engine.Slot[Sender](e).Load(); s != nil {
 			if s.client.Check(ctx, endpoint.String()) != nil {
 				return feature.Invalid("endpoint", "malformed", "the endpoint's address is not public; the operator can allow it with --push-allow")
 			}
@@ -178,9 +178,9 @@ func (in *PushSubscription) check() error {
 	return nil
 }
 
-var errUnknownKey = &core.Error{Code: core.CodeConflict, Message: "the server does not have this public_key: unsubscribe in the browser, and subscribe with the key from /push/key"}
+var errUnknownKey = &engine.Error{Code: engine.CodeConflict, Message: "the server does not have this public_key: unsubscribe in the browser, and subscribe with the key from /push/key"}
 
-var errGone = &core.Error{Code: core.CodeConflict, Message: "the push service has ended this subscription: unsubscribe in the browser, and subscribe again"}
+var errGone = &engine.Error{Code: engine.CodeConflict, Message: "the push service has ended this subscription: unsubscribe in the browser, and subscribe again"}
 
 // resolveKey returns the key that a subscription names, if the server has it.
 func resolveKey(ctx context.Context, c *feature.Call, named string) (string, error) {
@@ -212,15 +212,15 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 	if in.PublicKey, err = resolveKey(ctx, c, in.PublicKey); err != nil {
 		return none, err
 	}
-	next := subscription{PushSubscription: in, SignIn: c.Who.Token, Expires: core.Time(c.Who.Expires.UnixMilli())}
+	next := subscription{PushSubscription: in, SignIn: c.Who.Token, Expires: engine.Time(c.Who.Expires.UnixMilli())}
 	key, owner := deviceKey(endpoint), ofUser(c.Who.User)
 	if next.External = c.Who.Token.IsZero(); next.External {
-		next.Expires = core.Time(time.Now().Add(appLifetime).Truncate(24 * time.Hour).UnixMilli())
+		next.Expires = engine.Time(time.Now().Add(appLifetime).Truncate(24 * time.Hour).UnixMilli())
 		if next.SignIn, err = deviceSignIn(c.Engine, owner, key); err != nil {
 			return none, err
 		}
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		old, found, err1 := subscriptions.Get(u, owner, key)
 		holder, _, err2 := holders.Get(u, server, key)
 		if err := errors.Join(err1, err2); err != nil || old == next && holder == owner.User {
@@ -239,10 +239,10 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 }
 
 // deviceSignIn returns the sign-in of an external subscription: a renewal keeps it, unless it has ended.
-func deviceSignIn(e *core.Engine, owner core.RecordOwner, key string) (core.ID, error) {
+func deviceSignIn(e *engine.Engine, owner engine.RecordOwner, key string) (engine.ID, error) {
 	old, _, err := subscriptions.Get(e.Store(), owner, key)
 	if err != nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	if old.External {
 		if ended, err := old.ended(e, owner.User); err != nil || !ended {
@@ -250,12 +250,12 @@ func deviceSignIn(e *core.Engine, owner core.RecordOwner, key string) (core.ID, 
 		}
 	}
 	_, changed, err := e.Store().Credentials(owner.User) // older sign-ins have ended, and its node's clock may be ahead
-	return core.MakeID(max(core.StampAt(time.Now()), changed.Stamp()+1), core.Origin(rand.Uint64())), err
+	return engine.MakeID(max(engine.StampAt(time.Now()), changed.Stamp()+1), engine.Origin(rand.Uint64())), err
 }
 
 // makeRoom removes subscriptions until another one fits: those that are gone, then those that would
 // expire first.
-func makeRoom(u *core.Update, owner core.RecordOwner) error {
+func makeRoom(u *engine.Update, owner engine.RecordOwner) error {
 	list, err := subscriptions.List(u, owner)
 	if err != nil {
 		return err
@@ -268,7 +268,7 @@ func makeRoom(u *core.Update, owner core.RecordOwner) error {
 			list[i].Value.Expires = 0
 		}
 	}
-	slices.SortFunc(list, func(a, b core.Record[subscription]) int { return cmp.Compare(a.Value.Expires, b.Value.Expires) })
+	slices.SortFunc(list, func(a, b engine.Record[subscription]) int { return cmp.Compare(a.Value.Expires, b.Value.Expires) })
 	for ; err == nil && len(list) >= maxDevices; list = list[1:] {
 		err = remove(u, owner.User, list[0].Key)
 	}
@@ -281,5 +281,5 @@ func unsubscribe(ctx context.Context, c *feature.Call, in PushEndpoint) (none fe
 		return none, err
 	}
 	c.Engine.CatchUp(ctx) // only a record that this node has can be removed
-	return none, c.Update(ctx, func(u *core.Update) error { return remove(u, c.Who.User, deviceKey(endpoint)) })
+	return none, c.Update(ctx, func(u *engine.Update) error { return remove(u, c.Who.User, deviceKey(endpoint)) })
 }

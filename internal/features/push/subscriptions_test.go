@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/bans"
@@ -33,7 +33,7 @@ func TestEndOfSubscription(t *testing.T) {
 		}
 		s.post(s.hall, "@bob two")
 		kept.expect(settled, "@bob two")
-		s.done(accounts.ChangeAccount(bg, s.Engine, core.TheOperator, s.bob.User, accounts.AccountChange{Password: new("another long password")}))
+		s.done(accounts.ChangeAccount(bg, s.Engine, engine.TheOperator, s.bob.User, accounts.AccountChange{Password: new("another long password")}))
 		s.post(s.hall, "@bob three")
 		app.expect(settled, "@bob one", "@bob two")
 		for _, d := range []*browser{signedOut, kept, removed} {
@@ -47,25 +47,25 @@ func TestEndOfSubscription(t *testing.T) {
 
 // The device of a JWT's user is listed and ended like a sign-in, also if an earlier version has stored it.
 func TestRevokingEndsPush(t *testing.T) {
-	admin := core.TheOperator
+	admin := engine.TheOperator
 	disable := func(s *site, on bool) {
 		s.done(accounts.ChangeAccount(bg, s.Engine, admin, s.bob.User, accounts.AccountChange{Disabled: &on}))
 	}
-	for name, end := range map[string]func(s *site, device core.ID){
-		"revoked by the user":             func(s *site, id core.ID) { s.done(accounts.RevokeSession(bg, s.Engine, s.bob, id)) },
-		"all revoked by the user":         func(s *site, _ core.ID) { s.done(accounts.RevokeOthers(bg, s.Engine, s.bob)) },
-		"revoked by an administrator":     func(s *site, id core.ID) { s.done(accounts.RevokeSessionOf(bg, s.Engine, admin, s.bob.User, id)) },
-		"all revoked by an administrator": func(s *site, _ core.ID) { s.done(accounts.RevokeSessionsOf(bg, s.Engine, admin, s.bob.User)) },
-		"disabled and enabled":            func(s *site, _ core.ID) { disable(s, true); disable(s, false) },
-		"banned and unbanned": func(s *site, _ core.ID) {
-			s.done(bans.Ban(bg, s.Engine, admin, core.Ban{User: s.bob.User}))
-			s.done(bans.Unban(bg, s.Engine, admin, core.Ban{User: s.bob.User}))
+	for name, end := range map[string]func(s *site, device engine.ID){
+		"revoked by the user":             func(s *site, id engine.ID) { s.done(accounts.RevokeSession(bg, s.Engine, s.bob, id)) },
+		"all revoked by the user":         func(s *site, _ engine.ID) { s.done(accounts.RevokeOthers(bg, s.Engine, s.bob)) },
+		"revoked by an administrator":     func(s *site, id engine.ID) { s.done(accounts.RevokeSessionOf(bg, s.Engine, admin, s.bob.User, id)) },
+		"all revoked by an administrator": func(s *site, _ engine.ID) { s.done(accounts.RevokeSessionsOf(bg, s.Engine, admin, s.bob.User)) },
+		"disabled and enabled":            func(s *site, _ engine.ID) { disable(s, true); disable(s, false) },
+		"banned and unbanned": func(s *site, _ engine.ID) {
+			s.done(bans.Ban(bg, s.Engine, admin, engine.Ban{User: s.bob.User}))
+			s.done(bans.Unban(bg, s.Engine, admin, engine.Ban{User: s.bob.User}))
 		},
 	} {
 		for _, earlier := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", earlier version: ", earlier), func(t *testing.T) {
 				run(t, func(t *testing.T, s *site) {
-					listed := func(want int) []core.SignIn {
+					listed := func(want int) []engine.SignIn {
 						t.Helper()
 						own, err1 := accounts.Sessions(bg, s.Engine, s.bob)
 						all, err2 := accounts.SessionsOf(s.Engine, admin, s.bob.User)
@@ -80,7 +80,7 @@ func TestRevokingEndsPush(t *testing.T) {
 						t.Error("a renewal is another device")
 					}
 					if earlier {
-						s.done(s.Update(bg, func(u *core.Update) error {
+						s.done(s.Update(bg, func(u *engine.Update) error {
 							list, _ := subscriptions.List(u, ofUser(s.bob.User))
 							return subscriptions.Set(u, list[0].Owner, list[0].Key, subscription{PushSubscription: d.sub, Expires: device.Expires})
 						}))
@@ -151,7 +151,7 @@ func TestSubscribing(t *testing.T) {
 			for _, change := range changes {
 				in := d.sub
 				change(&in)
-				if _, err := subscribe(bg, s.as(s.bob), in); err == nil || len(core.AsError(err).Fields) != 1 || core.AsError(err).Fields[0].Field != field {
+				if _, err := subscribe(bg, s.as(s.bob), in); err == nil || len(engine.AsError(err).Fields) != 1 || engine.AsError(err).Fields[0].Field != field {
 					t.Errorf("%+v: %v", in, err)
 				}
 			}
@@ -191,10 +191,10 @@ func TestTwoKeys(t *testing.T) {
 		first := s.subscribe(s.bob)
 		older, _, err := keys.Get(s.Store(), server, first.sub.PublicKey)
 		s.done(err)
-		s.done(s.Update(bg, func(u *core.Update) error { return keys.Remove(u, server, first.sub.PublicKey) }))
+		s.done(s.Update(bg, func(u *engine.Update) error { return keys.Remove(u, server, first.sub.PublicKey) }))
 		wait(time.Second)
 		second := s.subscribe(s.bob)
-		s.done(s.Update(bg, func(u *core.Update) error { return keys.Set(u, server, first.sub.PublicKey, older) }))
+		s.done(s.Update(bg, func(u *engine.Update) error { return keys.Set(u, server, first.sub.PublicKey, older) }))
 		s.post(s.hall, "@bob")
 		first.expect(settled, "@bob")
 		second.expect(0, "@bob")

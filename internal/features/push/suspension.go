@@ -5,13 +5,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // PrepareSuspensionNotice finds the devices on which a user is signed in, because a suspension is about to end
 // those sign-ins. send makes one attempt for each, and reports whether a push service has accepted one.
-func PrepareSuspensionNotice(e *core.Engine, user core.ID) (send func(context.Context) bool, _ error) {
-	s := core.Slot[Sender](e).Load()
+func PrepareSuspensionNotice(e *engine.Engine, user engine.ID) (send func(context.Context) bool, _ error) {
+	s := engine.Slot[Sender](e).Load()
 	if s == nil {
 		return func(context.Context) bool { return false }, nil
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // FCM would discard everything after 100 pushes without a topic, and keeps the last of four topics.
@@ -15,12 +15,12 @@ func TestOfflineDevice(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		phone, direct, busy := s.subscribe(s.bob), s.direct(s.bob), s.room("busy", s.bob)
 		s.call(s.bob, "changeRoomPreferences", busy, `{"level":"all"}`)
-		root := s.postAs(s.bob, core.NewMessage{Room: s.hall, Body: "a question"})
+		root := s.postAs(s.bob, engine.NewMessage{Room: s.hall, Body: "a question"})
 		for i := range 40 {
 			s.post(direct, fmt.Sprint("direct ", i))
 			s.post(busy, fmt.Sprint("chatter ", i))
 			s.post(s.hall, fmt.Sprint("@bob ", i))
-			s.postAs(s.ann, core.NewMessage{Room: s.hall, Body: fmt.Sprint("reply ", i), ReplyTo: root, ThreadOnly: true})
+			s.postAs(s.ann, engine.NewMessage{Room: s.hall, Body: fmt.Sprint("reply ", i), ReplyTo: root, ThreadOnly: true})
 			wait(30 * time.Second)
 			if i == 20 {
 				s.restartAfter(20 * time.Hour)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Apple refuses senders that renew their token more than once an hour, and the library signs one for each
@@ -36,7 +36,7 @@ type tokenID struct {
 	expires             int64
 }
 
-func (t *tokens) authorization(store core.Store, publicKey string, endpoint *url.URL, contact string) (string, error) {
+func (t *tokens) authorization(store engine.Store, publicKey string, endpoint *url.URL, contact string) (string, error) {
 	id := tokenID{publicKey, endpoint.Scheme + "://" + strings.ToLower(endpoint.Host), time.Now().Truncate(tokenPeriod).Add(2 * tokenPeriod).Unix()}
 	if endpoint.Scheme == "https" {
 		id.audience = strings.TrimSuffix(id.audience, ":443")

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -29,18 +29,18 @@ var Feature = feature.Feature{Operations: []feature.Operation{{
 }}}
 
 // Declare tells an engine the ways in of exactly these features.
-func Declare(e *core.Engine, features ...feature.Feature) {
+func Declare(e *engine.Engine, features ...feature.Feature) {
 	var all []feature.WaysIn
 	for _, f := range features {
 		if f.WaysIn != nil {
 			all = append(all, f.WaysIn)
 		}
 	}
-	core.Slot[[]feature.WaysIn](e).Store(&all)
+	engine.Slot[[]feature.WaysIn](e).Store(&all)
 }
 
-func waysIn(e *core.Engine, from feature.AccountReader, user core.ID) (all []feature.WayIn, _ error) {
-	for _, declared := range *core.Slot[[]feature.WaysIn](e).Load() {
+func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) (all []feature.WayIn, _ error) {
+	for _, declared := range *engine.Slot[[]feature.WaysIn](e).Load() {
 		ways, err := declared(e, from, user)
 		if err != nil {
 			return nil, err
@@ -75,8 +75,8 @@ type AccountRecovery struct {
 	Ended []feature.WayIn `json:"ended"`
 	Kept  []feature.WayIn `json:"kept"`
 	// Token is that of a PasswordLink. It is absent for a bot, a disabled account, and one that a provider or a backend opens.
-	Token     string    `json:"token,omitempty"`
-	ExpiresAt core.Time `json:"expires_at,omitzero"`
+	Token     string      `json:"token,omitempty"`
+	ExpiresAt engine.Time `json:"expires_at,omitzero"`
 }
 
 // Fields implements feature.Details.
@@ -112,15 +112,15 @@ func (in NewRecovery) plan(ways []feature.WayIn) (AccountRecovery, error) {
 }
 
 var (
-	errOwn    = &core.Error{Code: core.CodeConflict, Message: "another administrator or the operator must recover your account"}
-	errSystem = &core.Error{Code: core.CodeConflict, Message: "nobody can sign in to the author of system messages"}
+	errOwn    = &engine.Error{Code: engine.CodeConflict, Message: "another administrator or the operator must recover your account"}
+	errSystem = &engine.Error{Code: engine.CodeConflict, Message: "nobody can sign in to the author of system messages"}
 )
 
 func recoverAccount(ctx context.Context, c *feature.Call, in NewRecovery) (out AccountRecovery, err error) {
 	switch {
 	case c.User == c.Who.User:
 		err = errOwn
-	case c.User == core.SystemUserID:
+	case c.User == engine.SystemUserID:
 		err = errSystem
 	case !c.Who.Operator:
 		err = accounts.RequireFreshProof(c.Engine, c.Who)
@@ -130,9 +130,9 @@ func recoverAccount(ctx context.Context, c *feature.Call, in NewRecovery) (out A
 	}
 	defer email.Watch(ctx, c.Engine, c.User, waysIn)()
 	var done AccountRecovery // the write may outlast the request
-	c.Receipt, err = c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error {
+	c.Receipt, err = c.Engine.Manage(ctx, c.Who, engine.WriteOverhead, func(b *engine.Batch) error {
 		if standing, err := b.Tx.Standing(c.User); err != nil || standing.Deleted {
-			return core.FirstError(err, core.ErrDeleted)
+			return engine.FirstError(err, engine.ErrDeleted)
 		}
 		ways, err := waysIn(c.Engine, b.Tx, c.User)
 		if err == nil {
@@ -156,10 +156,10 @@ func recoverAccount(ctx context.Context, c *feature.Call, in NewRecovery) (out A
 }
 
 // linkForOwner makes no link where a password would bypass the provider or the backend.
-func linkForOwner(c *feature.Call) (token string, expires core.Time, _ error) {
+func linkForOwner(c *feature.Call) (token string, expires engine.Time, _ error) {
 	a, err1 := c.Engine.LoadAccount(c.User)
 	link, _, err2 := accounts.ProviderLinks.GetOf(c.Engine.Store(), c.User, "")
-	if err := core.FirstError(err1, err2); err != nil || a.Bot || a.Disabled || a.Subject != "" || link.Issuer != "" {
+	if err := engine.FirstError(err1, err2); err != nil || a.Bot || a.Disabled || a.Subject != "" || link.Issuer != "" {
 		return "", 0, err
 	}
 	return accounts.PasswordLink(c.Engine, c.Who, c.User, 0)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
@@ -99,9 +99,9 @@ func TestRecoveryEndsEveryWayIn(t *testing.T) {
 		}
 	}
 	x.Shows(admin, "adminListWaysIn", "thief@example.com", true)
-	x.Refused(admin, "adminRecoverUser", `{"keep":["mail"]}`, core.CodeInvalidField)
-	x.Refused(admin, "adminRecoverUser", `{"keep":["password"]}`, core.CodeInvalidField)
-	x.Refused(x.Managing(x.Root.User), "adminRecoverUser", `{}`, core.CodeConflict)
+	x.Refused(admin, "adminRecoverUser", `{"keep":["mail"]}`, engine.CodeInvalidField)
+	x.Refused(admin, "adminRecoverUser", `{"keep":["password"]}`, engine.CodeInvalidField)
+	x.Refused(x.Managing(x.Root.User), "adminRecoverUser", `{}`, engine.CodeConflict)
 	works(true)
 
 	done := x.result(admin, "adminRecoverUser", `{}`)
@@ -115,12 +115,12 @@ func TestRecoveryEndsEveryWayIn(t *testing.T) {
 		t.Error("the thief gets a reset link")
 	}
 	x.Ahead.Add(int64(time.Hour))
-	x.Refused(admin, "adminRecoverUser", `{}`, core.CodeForbidden)
+	x.Refused(admin, "adminRecoverUser", `{}`, engine.CodeForbidden)
 }
 
 func TestRecoveryKeepsWhatIsTheOwners(t *testing.T) {
 	x := newTeam(t)
-	signOn := func() *core.Identity {
+	signOn := func() *engine.Identity {
 		token, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{Issuer: issuer, Subject: "dan", Username: "dan", VerifiedEmail: "dan@example.org"}, "")
 		x.Must(err)
 		return x.Identify(token)
@@ -134,11 +134,11 @@ func TestRecoveryKeepsWhatIsTheOwners(t *testing.T) {
 }
 
 // signOn returns the account that the provider's identity of ann opens; zero if the rules refuse it.
-func (x team) signOn(session, refusal string) core.ID {
+func (x team) signOn(session, refusal string) engine.ID {
 	p := providers.ProvidedUser{Issuer: issuer, Subject: "ann", VerifiedEmail: "ann@example.org", Session: session, Refusal: refusal}
 	token, _, err := providers.SignInProvided(x.T.Context(), x.Engine, p, "")
 	if refusal != "" && err != nil {
-		return core.ID{}
+		return engine.ID{}
 	}
 	x.Must(err)
 	return x.Identify(token).User

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -40,15 +40,15 @@ func TestDeclarations(t *testing.T) {
 	for i, d := range all {
 		paths := map[string]bool{}
 		eachField(d.Value, "", func(path string, field reflect.Type) {
-			if paths[path] = true; field == reflect.TypeFor[core.ID]() && d.Refs[path] == 0 {
+			if paths[path] = true; field == reflect.TypeFor[engine.ID]() && d.Refs[path] == 0 {
 				t.Errorf("%s: add the ID %q to Refs", d.Name, path)
 			}
-			if field == reflect.TypeFor[core.FileHash]() {
+			if field == reflect.TypeFor[engine.FileHash]() {
 				t.Errorf("%s: the store would not keep the file in %q; see package lifecycle", d.Name, path)
 			}
 		})
 		for _, path := range slices.AppendSeq(slices.Clone(d.Withheld), maps.Keys(d.Refs)) {
-			if !paths[path] && d.Value != reflect.TypeFor[core.AppData]() {
+			if !paths[path] && d.Value != reflect.TypeFor[engine.AppData]() {
 				t.Errorf("%s: its values have no field %q", d.Name, path)
 			}
 		}
@@ -93,7 +93,7 @@ func sources(t *testing.T, folders ...string) map[string]string {
 func TestDeclarationsAreListed(t *testing.T) {
 	literal := regexp.MustCompile(`(?:RecordType\[[][\w.{}]+\]| Type)\{(?: //.*)?\s*Name: (?:"([^"]+)"[,}])?|RecordSet\{Type: "([^"]+)"`)
 	all, literals := features.Records(), 0
-	for name, text := range sources(t, "internal/core", "internal/lifecycle", "internal/feature", "internal/features", "engine/api", "engine/realtime", "cli") {
+	for name, text := range sources(t, "engine", "internal/lifecycle", "internal/feature", "internal/features", "engine/api", "engine/realtime", "cli") {
 		if strings.HasPrefix(name, "internal/features/references/") {
 			continue
 		}
@@ -109,10 +109,10 @@ func TestDeclarationsAreListed(t *testing.T) {
 }
 
 func TestSharedCodeNamesNoRecordOfAFeature(t *testing.T) {
-	for name, text := range sources(t, "internal/core", "internal/restore/roomcopy", "storage", "cluster") {
-		for _, d := range features.Records()[len(core.OwnRecords):] {
+	for name, text := range sources(t, "engine", "internal/restore/roomcopy", "storage", "cluster") {
+		for _, d := range features.Records()[len(engine.OwnRecords):] {
 			// Holds are part of erasure, which the store does.
-			if d.Name != core.RecordHold && strings.Contains(text, strconv.Quote(d.Name)) {
+			if d.Name != engine.RecordHold && strings.Contains(text, strconv.Quote(d.Name)) {
 				t.Errorf("%s names %s", name, d.Name)
 			}
 		}

@@ -9,14 +9,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // subjects are what a set of records belongs to and refers to.
-type subjects struct{ user, room, message core.ID }
+type subjects struct{ user, room, message engine.ID }
 
 func (s subjects) id(kind lifecycle.Kind) string {
 	switch kind &^ lifecycle.Weak {
@@ -27,7 +27,7 @@ func (s subjects) id(kind lifecycle.Kind) string {
 	case lifecycle.Message, lifecycle.Marker:
 		return s.message.String()
 	}
-	return core.DerivedID("test", "other").String()
+	return engine.DerivedID("test", "other").String()
 }
 
 const withheld = "not for the download"
@@ -59,15 +59,15 @@ func (s subjects) value(d *lifecycle.Declaration, path string) any {
 type sample struct {
 	lifecycle.Type
 	kind  lifecycle.Kind // of its owner
-	owner core.RecordOwner
+	owner engine.RecordOwner
 	key   string
 	value json.RawMessage
 }
 
 // samples returns a record of every type, for each kind of owner that it can have.
 func (s subjects) samples(t *testing.T) (list []sample) {
-	owners := map[lifecycle.Kind]core.RecordOwner{
-		lifecycle.Server: core.OfServer, lifecycle.User: core.OfUser(s.user), lifecycle.Room: core.OfRoom(s.room), lifecycle.Message: {Room: s.room, Message: s.message},
+	owners := map[lifecycle.Kind]engine.RecordOwner{
+		lifecycle.Server: engine.OfServer, lifecycle.User: engine.OfUser(s.user), lifecycle.Room: engine.OfRoom(s.room), lifecycle.Message: {Room: s.room, Message: s.message},
 	}
 	for _, d := range features.Records() {
 		var parts []string
@@ -102,7 +102,7 @@ type site struct {
 }
 
 func fill(t *testing.T) *site {
-	s := &site{Node: enginetest.Open(t, core.Config{}), t: t}
+	s := &site{Node: enginetest.Open(t, engine.Config{}), t: t}
 	features.Install(s.Engine)
 	for name, to := range map[string]*subjects{"ann": &s.subjects, "bob": &s.bystander} {
 		who := s.AddUser(name)
@@ -117,23 +117,25 @@ func fill(t *testing.T) *site {
 }
 
 func (s *site) set(r sample) {
-	s.done(s.Update(s.t.Context(), func(u *core.Update) error {
-		return core.RecordType[json.RawMessage](r.Type).Set(u, r.owner, r.key, r.value)
+	s.done(s.Update(s.t.Context(), func(u *engine.Update) error {
+		return engine.RecordType[json.RawMessage](r.Type).Set(u, r.owner, r.key, r.value)
 	}))
 }
 
 // write adds an event of the room. Its owner could not: the samples make them a banned guest.
-func (s *site) write(ctx context.Context, kind core.Kind, payload any) (core.Receipt, error) {
-	return s.Write(ctx, func(b *core.Batch) error { return b.Append(&core.Event{Kind: kind, Room: s.room, Payload: payload}) })
+func (s *site) write(ctx context.Context, kind engine.Kind, payload any) (engine.Receipt, error) {
+	return s.Write(ctx, func(b *engine.Batch) error {
+		return b.Append(&engine.Event{Kind: kind, Room: s.room, Payload: payload})
+	})
 }
 
-func (s *site) done(_ core.Receipt, err error) {
+func (s *site) done(_ engine.Receipt, err error) {
 	s.t.Helper()
 	must(s.t, err)
 }
 
 func (s *site) has(r sample) bool {
-	value, _, err := core.RecordType[json.RawMessage](r.Type).Get(s.Store(), r.owner, r.key)
+	value, _, err := engine.RecordType[json.RawMessage](r.Type).Get(s.Store(), r.owner, r.key)
 	must(s.t, err)
 	return string(value) == string(r.value)
 }

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/references"
@@ -27,11 +27,11 @@ import (
 )
 
 // restore copies the room, and returns the subjects of the copy.
-func (s *site) restore(events func(roomcopy.Copy, func(*core.Event) error) error) subjects {
+func (s *site) restore(events func(roomcopy.Copy, func(*engine.Event) error) error) subjects {
 	copied := s.subjects
-	var all []*core.Event
-	must(s.t, events(roomcopy.Copy{Room: s.room, Name: "copy", Origin: 7, Now: time.Now}, func(e *core.Event) error {
-		if all = append(all, e); e.Kind == core.KindPosted {
+	var all []*engine.Event
+	must(s.t, events(roomcopy.Copy{Room: s.room, Name: "copy", Origin: 7, Now: time.Now}, func(e *engine.Event) error {
+		if all = append(all, e); e.Kind == engine.KindPosted {
 			copied.room, copied.message = e.Room, e.ID()
 		}
 		return nil
@@ -41,7 +41,7 @@ func (s *site) restore(events func(roomcopy.Copy, func(*core.Event) error) error
 	return copied
 }
 
-func (s *site) declaredCopy(c roomcopy.Copy, give func(*core.Event) error) error {
+func (s *site) declaredCopy(c roomcopy.Copy, give func(*engine.Event) error) error {
 	return c.Events(s.t.Context(), s.Storage, features.Records(), give)
 }
 
@@ -60,13 +60,13 @@ func TestRestore(t *testing.T) {
 func TestReferencesMoveToRestoredRoom(t *testing.T) {
 	s := fill(t)
 	copied := s.restore(s.declaredCopy)
-	second := s.restore(func(c roomcopy.Copy, give func(*core.Event) error) error {
+	second := s.restore(func(c roomcopy.Copy, give func(*engine.Event) error) error {
 		c.Name, c.Origin = "second", 8
 		return s.declaredCopy(c, give)
 	})
 	replace := func(by, want subjects) {
 		t.Helper()
-		must(t, roomrestore.Replace(t.Context(), s.Engine, roomrestore.Replacement{Original: s.room, Copy: by.room, Messages: map[core.ID]core.ID{s.message: by.message}}))
+		must(t, roomrestore.Replace(t.Context(), s.Engine, roomrestore.Replacement{Original: s.room, Copy: by.room, Messages: map[engine.ID]engine.ID{s.message: by.message}}))
 		var moved []string
 		for _, of := range []subjects{s.subjects, want} {
 			for _, r := range of.samples(t) {
@@ -85,11 +85,11 @@ func TestReferencesMoveToRestoredRoom(t *testing.T) {
 		}
 	}
 	replace(copied, s.subjects) // the original still exists
-	s.done(s.write(t.Context(), core.KindRoomDeleted, &core.RoomDeleted{}))
+	s.done(s.write(t.Context(), engine.KindRoomDeleted, &engine.RoomDeleted{}))
 	replace(copied, copied)
 	replace(second, copied)
-	s.done(s.Write(t.Context(), func(b *core.Batch) error {
-		return b.Append(&core.Event{Kind: core.KindRoomDeleted, Room: copied.room, Payload: &core.RoomDeleted{}})
+	s.done(s.Write(t.Context(), func(b *engine.Batch) error {
+		return b.Append(&engine.Event{Kind: engine.KindRoomDeleted, Room: copied.room, Payload: &engine.RoomDeleted{}})
 	}))
 	replace(second, second)
 }
@@ -100,18 +100,18 @@ func TestRestoreOfUndeclaredTypes(t *testing.T) {
 	undeclared := func(of subjects) []sample {
 		typ, marker := lifecycle.Type{Name: "later"}, []byte(strconv.Quote(of.message.String()))
 		return []sample{
-			{Type: typ, owner: core.OfRoom(of.room), key: s.room.String(), value: []byte("1")},
-			{Type: typ, owner: core.RecordOwner{Room: of.room, Message: of.message}, value: []byte("2")},
-			{Type: typ, owner: core.OfUser(of.user), key: of.room.String(), value: marker},
+			{Type: typ, owner: engine.OfRoom(of.room), key: s.room.String(), value: []byte("1")},
+			{Type: typ, owner: engine.RecordOwner{Room: of.room, Message: of.message}, value: []byte("2")},
+			{Type: typ, owner: engine.OfUser(of.user), key: of.room.String(), value: marker},
 		}
 	}
 	for _, r := range undeclared(s.subjects) {
 		s.set(r)
 	}
-	copied := s.restore(func(c roomcopy.Copy, give func(*core.Event) error) error {
+	copied := s.restore(func(c roomcopy.Copy, give func(*engine.Event) error) error {
 		return backup.RoomCopy(c).Events(t.Context(), s.Storage, give)
 	})
-	s.done(s.write(t.Context(), core.KindRoomDeleted, &core.RoomDeleted{}))
+	s.done(s.write(t.Context(), engine.KindRoomDeleted, &engine.RoomDeleted{}))
 	must(t, references.RemoveDangling(t.Context(), s.Engine))
 	for _, r := range append(undeclared(copied), undeclared(s.subjects)[2]) {
 		if !s.has(r) {
@@ -128,29 +128,29 @@ func TestRestoreOfUndeclaredTypes(t *testing.T) {
 func TestDeletion(t *testing.T) {
 	for name, c := range map[string]struct {
 		ends   []lifecycle.Kind
-		delete func(context.Context, *site) (core.Receipt, error)
+		delete func(context.Context, *site) (engine.Receipt, error)
 	}{
-		"message": {[]lifecycle.Kind{lifecycle.Message}, func(ctx context.Context, s *site) (core.Receipt, error) {
-			return s.write(ctx, core.KindDeleted, &core.Deleted{Message: s.message})
+		"message": {[]lifecycle.Kind{lifecycle.Message}, func(ctx context.Context, s *site) (engine.Receipt, error) {
+			return s.write(ctx, engine.KindDeleted, &engine.Deleted{Message: s.message})
 		}},
-		"expiry": {[]lifecycle.Kind{lifecycle.Message}, func(ctx context.Context, s *site) (core.Receipt, error) {
+		"expiry": {[]lifecycle.Kind{lifecycle.Message}, func(ctx context.Context, s *site) (engine.Receipt, error) {
 			s.done(s.EnableExpiry(ctx))
-			return s.write(ctx, core.KindExpired, &core.Expired{Before: core.MakeID(s.message.Stamp()+1, 0)})
+			return s.write(ctx, engine.KindExpired, &engine.Expired{Before: engine.MakeID(s.message.Stamp()+1, 0)})
 		}},
-		"room": {[]lifecycle.Kind{lifecycle.Room, lifecycle.Message}, func(ctx context.Context, s *site) (core.Receipt, error) {
-			return s.write(ctx, core.KindRoomDeleted, &core.RoomDeleted{})
+		"room": {[]lifecycle.Kind{lifecycle.Room, lifecycle.Message}, func(ctx context.Context, s *site) (engine.Receipt, error) {
+			return s.write(ctx, engine.KindRoomDeleted, &engine.RoomDeleted{})
 		}},
-		"account": {[]lifecycle.Kind{lifecycle.User}, func(ctx context.Context, s *site) (core.Receipt, error) {
-			return accounts.DeleteAccount(ctx, s.Engine, core.TheOperator, s.user)
+		"account": {[]lifecycle.Kind{lifecycle.User}, func(ctx context.Context, s *site) (engine.Receipt, error) {
+			return accounts.DeleteAccount(ctx, s.Engine, engine.TheOperator, s.user)
 		}},
-		"contributions": {[]lifecycle.Kind{lifecycle.Author}, func(ctx context.Context, s *site) (core.Receipt, error) {
-			return core.Receipt{}, references.RemoveAuthored(ctx, s.Engine, s.user, core.ID{})
+		"contributions": {[]lifecycle.Kind{lifecycle.Author}, func(ctx context.Context, s *site) (engine.Receipt, error) {
+			return engine.Receipt{}, references.RemoveAuthored(ctx, s.Engine, s.user, engine.ID{})
 		}},
-		"contributions to the room": {[]lifecycle.Kind{lifecycle.Author}, func(ctx context.Context, s *site) (core.Receipt, error) {
-			return core.Receipt{}, references.RemoveAuthored(ctx, s.Engine, s.user, s.room)
+		"contributions to the room": {[]lifecycle.Kind{lifecycle.Author}, func(ctx context.Context, s *site) (engine.Receipt, error) {
+			return engine.Receipt{}, references.RemoveAuthored(ctx, s.Engine, s.user, s.room)
 		}},
-		"contributions to another room": {nil, func(ctx context.Context, s *site) (core.Receipt, error) {
-			return core.Receipt{}, references.RemoveAuthored(ctx, s.Engine, s.user, s.bystander.room)
+		"contributions to another room": {nil, func(ctx context.Context, s *site) (engine.Receipt, error) {
+			return engine.Receipt{}, references.RemoveAuthored(ctx, s.Engine, s.user, s.bystander.room)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -161,7 +161,7 @@ func TestDeletion(t *testing.T) {
 				if slices.Contains(c.ends, r.kind) {
 					return lifecycle.OutlivesOwner(r.Name)
 				}
-				return !r.Refers(c.ends...) || strings.HasSuffix(r.Name, core.RecordMaximum)
+				return !r.Refers(c.ends...) || strings.HasSuffix(r.Name, engine.RecordMaximum)
 			})
 			before := s.Position().String()
 			if must(t, references.RemoveDangling(t.Context(), s.Engine)); s.Position().String() != before {
@@ -173,9 +173,9 @@ func TestDeletion(t *testing.T) {
 
 func TestRecordsOfHeldAndUnknownRoomsStay(t *testing.T) {
 	s := fill(t)
-	s.set(sample{Type: lifecycle.Type{Name: core.RecordHold}, key: s.room.String(), value: []byte("{}")})
-	s.done(s.write(t.Context(), core.KindRoomDeleted, &core.RoomDeleted{}))
-	for _, r := range (subjects{core.MakeID(1, 9), core.MakeID(2, 9), core.MakeID(3, 9)}).samples(t) { // of another node
+	s.set(sample{Type: lifecycle.Type{Name: engine.RecordHold}, key: s.room.String(), value: []byte("{}")})
+	s.done(s.write(t.Context(), engine.KindRoomDeleted, &engine.RoomDeleted{}))
+	for _, r := range (subjects{engine.MakeID(1, 9), engine.MakeID(2, 9), engine.MakeID(3, 9)}).samples(t) { // of another node
 		if r.kind == lifecycle.Server {
 			s.set(r)
 		}
@@ -206,17 +206,17 @@ func TestRemovalOfManyRecords(t *testing.T) {
 
 func TestDownload(t *testing.T) {
 	s := fill(t)
-	download := func(who *core.Identity) ([]byte, error) {
+	download := func(who *engine.Identity) ([]byte, error) {
 		var out bytes.Buffer
 		must(t, takeout.New(s.Engine, features.All, nil).Write(t.Context(), &out, who, s.user))
 		archive, err := zip.NewReader(bytes.NewReader(out.Bytes()), int64(out.Len()))
 		must(t, err)
 		return fs.ReadFile(archive, "records.json")
 	}
-	text, err := download(&core.Identity{User: s.user})
+	text, err := download(&engine.Identity{User: s.user})
 	must(t, err)
 	var got map[string][]struct {
-		core.RecordOwner
+		engine.RecordOwner
 		Key   string
 		Value any
 	}
@@ -240,7 +240,7 @@ func TestDownload(t *testing.T) {
 
 func TestDownloadLacksWhatAwaitsErasure(t *testing.T) {
 	s := fill(t)
-	s.done(s.write(t.Context(), core.KindRoomDeleted, &core.RoomDeleted{}))
+	s.done(s.write(t.Context(), engine.KindRoomDeleted, &engine.RoomDeleted{}))
 	list, err := references.Personal(t.Context(), s.Engine, s.user)
 	if err != nil || len(list) == 0 || slices.ContainsFunc(list, func(f references.Found) bool { return f.Type.Refers(lifecycle.Room) }) {
 		t.Errorf("the download has %+v (%v)", list, err)
@@ -249,7 +249,7 @@ func TestDownloadLacksWhatAwaitsErasure(t *testing.T) {
 
 func TestWrongOwnerIsRefused(t *testing.T) {
 	s := fill(t)
-	_, err := s.Update(t.Context(), func(u *core.Update) error { return core.RoomRules.Set(u, core.OfUser(s.user), "", 1) })
+	_, err := s.Update(t.Context(), func(u *engine.Update) error { return engine.RoomRules.Set(u, engine.OfUser(s.user), "", 1) })
 	if err == nil {
 		t.Error("a user got a record of rooms")
 	}

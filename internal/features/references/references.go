@@ -10,48 +10,48 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 // Declare gives an engine the types of its records.
-func Declare(e *core.Engine, all lifecycle.Catalog) { core.Slot[lifecycle.Catalog](e).Store(&all) }
+func Declare(e *engine.Engine, all lifecycle.Catalog) { engine.Slot[lifecycle.Catalog](e).Store(&all) }
 
 // declared selects some of an engine's types.
-func declared(e *core.Engine, wanted func(*lifecycle.Type) bool) lifecycle.Catalog {
-	all := cmp.Or(core.Slot[lifecycle.Catalog](e).Load(), &core.OwnRecords)
+func declared(e *engine.Engine, wanted func(*lifecycle.Type) bool) lifecycle.Catalog {
+	all := cmp.Or(engine.Slot[lifecycle.Catalog](e).Load(), &engine.OwnRecords)
 	return slices.DeleteFunc(slices.Clone(*all), func(d lifecycle.Declaration) bool { return !wanted(&d.Type) })
 }
 
 // Found is a stored record.
 type Found struct {
 	Type  *lifecycle.Type
-	Owner core.RecordOwner
+	Owner engine.RecordOwner
 	Key   string
 	Value string // JSON; empty if it is secret
 	name  string // Type.Name may be a prefix
 }
 
-func newFound(t *lifecycle.Type, owner core.ID, r *core.RecordSet) Found {
-	o := core.RecordOwner{Room: owner, Message: r.Message}
+func newFound(t *lifecycle.Type, owner engine.ID, r *engine.RecordSet) Found {
+	o := engine.RecordOwner{Room: owner, Message: r.Message}
 	if t.Owner&lifecycle.User != 0 {
-		o = core.OfUser(owner)
+		o = engine.OfUser(owner)
 	}
 	return Found{t, o, r.Key, r.Value, r.Type}
 }
 
 // scanner is the store of package storage. In any other, records end only with their owners.
 type scanner interface {
-	EachRecord(ctx context.Context, owner core.ID, keyPrefix string, wanted func(typ string) bool, fn func(owner core.ID, r *core.RecordSet) error) error
+	EachRecord(ctx context.Context, owner engine.ID, keyPrefix string, wanted func(typ string) bool, fn func(owner engine.ID, r *engine.RecordSet) error) error
 }
 
 // find returns the matching records of some types. They belong to one room or user, or to anybody if that is zero.
-func find(ctx context.Context, e *core.Engine, owner core.ID, keyPrefix string, types lifecycle.Catalog, match func(*Found) (bool, error)) (list []Found, err error) {
+func find(ctx context.Context, e *engine.Engine, owner engine.ID, keyPrefix string, types lifecycle.Catalog, match func(*Found) (bool, error)) (list []Found, err error) {
 	store, ok := e.Config().Store.(scanner)
 	if !ok {
 		return nil, nil
 	}
-	err = store.EachRecord(ctx, owner, keyPrefix, func(name string) bool { return types.Find(name) != nil }, func(owner core.ID, r *core.RecordSet) error {
+	err = store.EachRecord(ctx, owner, keyPrefix, func(name string) bool { return types.Find(name) != nil }, func(owner engine.ID, r *engine.RecordSet) error {
 		f := newFound(types.Find(r.Type), owner, r)
 		matches, err := match(&f)
 		if matches {
@@ -64,7 +64,7 @@ func find(ctx context.Context, e *core.Engine, owner core.ID, keyPrefix string, 
 
 // Personal returns the personal records that a user owns, and then those that refer to them. It leaves out
 // those about something deleted.
-func Personal(ctx context.Context, e *core.Engine, user core.ID) ([]Found, error) {
+func Personal(ctx context.Context, e *engine.Engine, user engine.ID) ([]Found, error) {
 	current := func(f *Found) (bool, error) {
 		_, gone, err := f.dangles(e.Store())
 		return !gone, err
@@ -73,6 +73,6 @@ func Personal(ctx context.Context, e *core.Engine, user core.ID) ([]Found, error
 	own, err1 := find(ctx, e, user, "", personal, current)
 	// What another user stores about them is that user's data.
 	shared := declared(e, func(t *lifecycle.Type) bool { return t.Personal && t.Owner&lifecycle.User == 0 })
-	others, err2 := find(ctx, e, core.ID{}, user.String(), shared, current)
-	return append(own, others...), core.FirstError(err1, err2)
+	others, err2 := find(ctx, e, engine.ID{}, user.String(), shared, current)
+	return append(own, others...), engine.FirstError(err1, err2)
 }

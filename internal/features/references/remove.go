@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -20,10 +20,10 @@ const (
 )
 
 // RemoveAuthored removes the records of which a user is the author: in one room, or everywhere if that is zero.
-func RemoveAuthored(ctx context.Context, e *core.Engine, user, room core.ID) (err error) {
-	rooms, id := []core.ID{room}, user.String()
+func RemoveAuthored(ctx context.Context, e *engine.Engine, user, room engine.ID) (err error) {
+	rooms, id := []engine.ID{room}, user.String()
 	if room.IsZero() { // only rooms own such records
-		rooms, err = e.Store().Rooms(core.ID{}, math.MaxInt32)
+		rooms, err = e.Store().Rooms(engine.ID{}, math.MaxInt32)
 	}
 	types := declared(e, func(t *lifecycle.Type) bool { return t.Refers(lifecycle.Author) })
 	for i := 0; err == nil && i < len(rooms); i++ {
@@ -37,17 +37,17 @@ func RemoveAuthored(ctx context.Context, e *core.Engine, user, room core.ID) (er
 
 // RemoveDangling removes the records that refer to a deleted room or account, or to a deleted or expired
 // message. It keeps those of rooms on hold, and those whose subject has not arrived on this node.
-func RemoveDangling(ctx context.Context, e *core.Engine) error {
+func RemoveDangling(ctx context.Context, e *engine.Engine) error {
 	types := declared(e, func(t *lifecycle.Type) bool {
-		return t.Refers(lifecycle.User, lifecycle.Room, lifecycle.Message) && !strings.HasSuffix(t.Name, core.RecordMaximum)
+		return t.Refers(lifecycle.User, lifecycle.Room, lifecycle.Message) && !strings.HasSuffix(t.Name, engine.RecordMaximum)
 	})
-	list, err := find(ctx, e, core.ID{}, "", types, func(f *Found) (bool, error) {
+	list, err := find(ctx, e, engine.ID{}, "", types, func(f *Found) (bool, error) {
 		room, gone, err := f.dangles(e.Store())
 		if !gone || err != nil {
 			return false, err
 		}
-		_, err = e.Store().Record(core.ID{}, core.ID{}, core.RecordHold, room.String())
-		return errors.Is(err, core.ErrNotFound), core.IgnoreNotFound(err)
+		_, err = e.Store().Record(engine.ID{}, engine.ID{}, engine.RecordHold, room.String())
+		return errors.Is(err, engine.ErrNotFound), engine.IgnoreNotFound(err)
 	})
 	if err != nil {
 		return err
@@ -56,24 +56,24 @@ func RemoveDangling(ctx context.Context, e *core.Engine) error {
 }
 
 // dangles reports whether something that the record ends with is gone, and returns its room if it has one.
-func (f *Found) dangles(store core.FullStore) (core.ID, bool, error) {
+func (f *Found) dangles(store engine.FullStore) (engine.ID, bool, error) {
 	refs, room := f.Type.References(f.Key, f.Value), f.Owner.Room
 	for _, r := range refs {
-		if id, err := core.ParseID(r.ID); err == nil && r.Kind&lifecycle.Room != 0 {
+		if id, err := engine.ParseID(r.ID); err == nil && r.Kind&lifecycle.Room != 0 {
 			room = id
 		}
 	}
 	for _, r := range refs {
 		gone, err := deleted(store, room, r)
-		if err = core.IgnoreNotFound(err); gone || err != nil {
+		if err = engine.IgnoreNotFound(err); gone || err != nil {
 			return room, gone, err
 		}
 	}
 	return room, false, nil
 }
 
-func deleted(store core.FullStore, room core.ID, r lifecycle.Reference) (bool, error) {
-	id, _ := core.ParseID(r.ID)
+func deleted(store engine.FullStore, room engine.ID, r lifecycle.Reference) (bool, error) {
+	id, _ := engine.ParseID(r.ID)
 	switch {
 	case id.IsZero(): // also for a part of a key that is not an ID
 	case r.Kind == lifecycle.User:
@@ -84,27 +84,27 @@ func deleted(store core.FullStore, room core.ID, r lifecycle.Reference) (bool, e
 		return state.Deleted != 0, err
 	case r.Kind == lifecycle.Message:
 		before, err1 := store.ExpiredBefore(room)
-		m, err2 := store.Message(room, id, core.ID{})
-		return m.Deleted || id.Compare(before) < 0, core.FirstError(err1, err2)
+		m, err2 := store.Message(room, id, engine.ID{})
+		return m.Deleted || id.Compare(before) < 0, engine.FirstError(err1, err2)
 	}
 	return false, nil
 }
 
 // remove removes those of some records that have not changed since they were found.
-func remove(ctx context.Context, e *core.Engine, list []Found) error {
+func remove(ctx context.Context, e *engine.Engine, list []Found) error {
 	for len(list) > 0 {
 		n, frames := 0, 0
 		for ; n < min(len(list), recordsAtOnce) && frames < framesAtOnce; n++ {
 			frames += 1 + e.SessionsIn(list[n].Owner.Room)
 		}
 		some := list[:n]
-		_, err := e.Update(ctx, func(u *core.Update) (err error) {
+		_, err := e.Update(ctx, func(u *engine.Update) (err error) {
 			for _, f := range some {
 				now, failed := u.Record(cmp.Or(f.Owner.Room, f.Owner.User), f.Owner.Message, f.name, f.Key)
 				if failed == nil && now.Value == f.Value {
-					failed = core.RecordType[any]{Name: f.name}.Remove(u, f.Owner, f.Key)
+					failed = engine.RecordType[any]{Name: f.name}.Remove(u, f.Owner, f.Key)
 				}
-				err = core.FirstError(err, core.IgnoreNotFound(failed))
+				err = engine.FirstError(err, engine.IgnoreNotFound(failed))
 			}
 			return err
 		})

@@ -19,7 +19,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -36,8 +36,8 @@ type Config struct {
 	Off bool
 }
 
-func start(e *core.Engine, c Config) (func() error, error) {
-	core.Slot[Config](e).Store(&c)
+func start(e *engine.Engine, c Config) (func() error, error) {
+	engine.Slot[Config](e).Store(&c)
 	return nil, nil
 }
 
@@ -52,7 +52,7 @@ const (
 // SessionRenewal describes a session after a request to renew it. Durations count from the response,
 // because a device's clock may be wrong.
 type SessionRenewal struct {
-	Expires core.Time `json:"expires_at,omitzero"` // absent if the token of another backend has no expiry
+	Expires engine.Time `json:"expires_at,omitzero"` // absent if the token of another backend has no expiry
 	// Refused says why the session is not extended: renewal is off, it is not a browser's sign-in, the
 	// identity provider has not confirmed the person lately, or they lack a required second factor.
 	Refused string `json:"refused,omitempty" schema:"enum=off|program|provider|second_factor"`
@@ -64,12 +64,12 @@ type SessionRenewal struct {
 }
 
 // step is the least time that a renewal adds, which bounds the writes of a session.
-func step(e *core.Engine) time.Duration {
+func step(e *engine.Engine) time.Duration {
 	return min(e.Config().TokenLifetime/10, 24*time.Hour)
 }
 
 // notice is how long before its end the page warns of it. The push "Sign in again" is sent at the same time.
-func notice(e *core.Engine) time.Duration {
+func notice(e *engine.Engine) time.Duration {
 	return min(e.Config().TokenLifetime/5, 3*24*time.Hour)
 }
 
@@ -98,14 +98,14 @@ func fromBrowser(c *feature.Call) (bool, error) {
 	return strings.HasPrefix(entry.Agent, "Mozilla/"), err
 }
 
-func signInOf(from core.Secrets, who *core.Identity) (entry core.SignIn, found bool, err error) {
+func signInOf(from engine.Secrets, who *engine.Identity) (entry engine.SignIn, found bool, err error) {
 	list, err := from.SignIns(who.User)
 	if err != nil {
-		return core.SignIn{}, false, err
+		return engine.SignIn{}, false, err
 	}
-	i := slices.IndexFunc(list, func(s core.SignIn) bool { return s.ID == who.Token })
+	i := slices.IndexFunc(list, func(s engine.SignIn) bool { return s.ID == who.Token })
 	if i < 0 {
-		return core.SignIn{}, false, nil
+		return engine.SignIn{}, false, nil
 	}
 	return list[i], true, nil
 }
@@ -114,12 +114,12 @@ func signInOf(from core.Secrets, who *core.Identity) (entry core.SignIn, found b
 type Result struct {
 	SessionRenewal
 	Token   string // replaces the caller's; empty if that is still the latest
-	Receipt core.Receipt
+	Receipt engine.Receipt
 }
 
 // Renew extends a session to a whole lifetime from now, if that is allowed and adds at least a step. The
 // caller has checked that the token is a browser's. A session that has ended gets the error of its next request.
-func Renew(ctx context.Context, e *core.Engine, who *core.Identity) (Result, error) {
+func Renew(ctx context.Context, e *engine.Engine, who *engine.Identity) (Result, error) {
 	refused, err := refusal(e, who)
 	if err != nil {
 		return Result{}, err
@@ -128,8 +128,8 @@ func Renew(ctx context.Context, e *core.Engine, who *core.Identity) (Result, err
 		receipt, err := e.Settled(ctx)
 		return Result{SessionRenewal: describe(e, who, who.Expires, refused), Receipt: receipt}, err
 	}
-	session := core.Claims{ID: who.Token, Use: core.UseSession, User: who.User}
-	receipt, err := e.Write(ctx, func(b *core.Batch) error {
+	session := engine.Claims{ID: who.Token, Use: engine.UseSession, User: who.User}
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error {
 		entry, err := liveSignIn(e, b, who)
 		if err != nil {
 			return err
@@ -156,8 +156,8 @@ func Renew(ctx context.Context, e *core.Engine, who *core.Identity) (Result, err
 }
 
 // refusal returns why a session may not be extended now, or "".
-func refusal(e *core.Engine, who *core.Identity) (string, error) {
-	if who.Token.IsZero() || core.ScopeOf(who) != nil {
+func refusal(e *engine.Engine, who *engine.Identity) (string, error) {
+	if who.Token.IsZero() || engine.ScopeOf(who) != nil {
 		return refusedProgram, nil
 	}
 	user, err := e.Store().User(who.User)
@@ -171,7 +171,7 @@ func refusal(e *core.Engine, who *core.Identity) (string, error) {
 	if user.Bot || granted {
 		return refusedProgram, nil
 	}
-	if c := core.Slot[Config](e).Load(); c != nil && c.Off {
+	if c := engine.Slot[Config](e).Load(); c != nil && c.Off {
 		return refusedOff, nil
 	}
 	due, err := accounts.FactorDue(e, who)
@@ -193,31 +193,31 @@ func refusal(e *core.Engine, who *core.Identity) (string, error) {
 
 // liveSignIn returns the entry of a session that has not ended. The store removes the entry at a
 // revocation and at a new password.
-func liveSignIn(e *core.Engine, b *core.Batch, who *core.Identity) (core.SignIn, error) {
+func liveSignIn(e *engine.Engine, b *engine.Batch, who *engine.Identity) (engine.SignIn, error) {
 	if err := e.CheckAccountIn(b.Tx, who.User); err != nil {
-		return core.SignIn{}, err
+		return engine.SignIn{}, err
 	}
 	entry, found, err := signInOf(b.Tx, who)
 	if err != nil {
-		return core.SignIn{}, err
+		return engine.SignIn{}, err
 	}
-	sole, _, err := core.SoleSessions.GetOf(b.Tx, who.User, "")
+	sole, _, err := engine.SoleSessions.GetOf(b.Tx, who.User, "")
 	if err != nil {
-		return core.SignIn{}, err
+		return engine.SignIn{}, err
 	}
 	if !found || sole.Ends(who.Token) || !e.Now().Before(who.Expires) {
-		return core.SignIn{}, core.ErrUnauthorized
+		return engine.SignIn{}, engine.ErrUnauthorized
 	}
 	return entry, nil
 }
 
 // describe returns the response for a session that ends at a time.
-func describe(e *core.Engine, who *core.Identity, expires time.Time, refused string) SessionRenewal {
+func describe(e *engine.Engine, who *engine.Identity, expires time.Time, refused string) SessionRenewal {
 	out := SessionRenewal{Refused: refused, AgainIn: step(e).Milliseconds()}
 	if expires.IsZero() {
 		return out
 	}
-	out.Expires = core.Time(expires.UnixMilli())
+	out.Expires = engine.Time(expires.UnixMilli())
 	left := expires.Sub(e.Now())
 	if refused == "" {
 		due := left - e.Config().TokenLifetime + step(e)

@@ -7,9 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/renewal"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -33,8 +34,8 @@ type site struct {
 func newSite(t *testing.T) *site {
 	t.Parallel()
 	s := &site{t: t, clock: enginetest.NewClock()}
-	s.a = enginetest.Open(t, core.Config{Now: s.clock.Now})
-	s.b = enginetest.Open(t, core.Config{Now: s.clock.Now})
+	s.a = enginetest.Open(t, engine.Config{Now: s.clock.Now})
+	s.b = enginetest.Open(t, engine.Config{Now: s.clock.Now})
 	s.a.AddAdmin("root")
 	s.a.AddUser("ann")
 	s.sync()
@@ -68,8 +69,8 @@ func (s *site) watch(failure *error) (sweep func() error) {
 	r.Ask = func(_ context.Context, subject, _ string) (providers.ProvidedUser, error) {
 		return providers.ProvidedUser{Issuer: issuer, Subject: subject}, *failure
 	}
-	core.Slot[providers.Refresher](s.a.Engine).Store(r)
-	core.Slot[providers.Refresher](s.b.Engine).Store(r)
+	engine.Slot[providers.Refresher](s.a.Engine).Store(r)
+	engine.Slot[providers.Refresher](s.b.Engine).Store(r)
 	return func() error { return r.Sweep(s.t.Context(), s.a.Engine, func() bool { return true }) }
 }
 
@@ -114,10 +115,10 @@ func (s *site) wantValid(want bool, tokens ...string) {
 }
 
 // listed returns a session's expiry in a node's list, or zero.
-func listed(n *enginetest.Node, who *core.Identity) core.Time {
+func listed(n *enginetest.Node, who *engine.Identity) engine.Time {
 	list, err := n.Store().SignIns(who.User)
 	n.Must(err)
-	i := slices.IndexFunc(list, func(s core.SignIn) bool { return s.ID == who.Token })
+	i := slices.IndexFunc(list, func(s engine.SignIn) bool { return s.ID == who.Token })
 	if i < 0 {
 		return 0
 	}
@@ -185,32 +186,32 @@ func TestRenewalOff(t *testing.T) {
 
 // Node a ends the session while node b renews it. Neither knows of the other's write.
 func TestEndsRaceWithARenewal(t *testing.T) {
-	ctx, operator := t.Context(), core.TheOperator
-	other := func(s *site) *core.Identity { return s.a.Identify(s.signOn("refresh")) }
-	for name, end := range map[string]func(s *site, who, other *core.Identity){
-		"sign-out": func(s *site, who, _ *core.Identity) { s.a.Succeeds(accounts.Logout(ctx, s.a.Engine, who)) },
-		"revocation": func(s *site, who, other *core.Identity) {
+	ctx, operator := t.Context(), engine.TheOperator
+	other := func(s *site) *engine.Identity { return s.a.Identify(s.signOn("refresh")) }
+	for name, end := range map[string]func(s *site, who, other *engine.Identity){
+		"sign-out": func(s *site, who, _ *engine.Identity) { s.a.Succeeds(accounts.Logout(ctx, s.a.Engine, who)) },
+		"revocation": func(s *site, who, other *engine.Identity) {
 			s.a.Succeeds(accounts.RevokeSession(ctx, s.a.Engine, other, who.Token))
 		},
-		"sign out everywhere": func(s *site, _, other *core.Identity) { s.a.Succeeds(accounts.RevokeOthers(ctx, s.a.Engine, other)) },
-		"an administrator": func(s *site, who, _ *core.Identity) {
+		"sign out everywhere": func(s *site, _, other *engine.Identity) { s.a.Succeeds(accounts.RevokeOthers(ctx, s.a.Engine, other)) },
+		"an administrator": func(s *site, who, _ *engine.Identity) {
 			s.a.Succeeds(accounts.RevokeSessionsOf(ctx, s.a.Engine, operator, who.User))
 		},
-		"a new password": func(s *site, who, _ *core.Identity) {
+		"a new password": func(s *site, who, _ *engine.Identity) {
 			_, _, err := accounts.ChangeAccount(ctx, s.a.Engine, operator, who.User, accounts.AccountChange{Password: new("another password")})
 			s.a.Must(err)
 		},
-		"a ban": func(s *site, who, _ *core.Identity) {
-			s.a.Succeeds(s.a.Facade().Ban(ctx, operator, core.Ban{User: who.User, Until: core.Time(s.clock.Now().Add(time.Hour).UnixMilli())}))
+		"a ban": func(s *site, who, _ *engine.Identity) {
+			s.a.Succeeds(bans.Ban(ctx, s.a.Engine, operator, engine.Ban{User: who.User, Until: engine.Time(s.clock.Now().Add(time.Hour).UnixMilli())}))
 		},
-		"a suspension": func(s *site, _, _ *core.Identity) {
+		"a suspension": func(s *site, _, _ *engine.Identity) {
 			_, _, err := providers.SignInProvided(ctx, s.a.Engine, providers.ProvidedUser{Issuer: issuer, Subject: "dan", Refusal: "has left"}, "")
-			enginetest.Refusal(s.t, err, core.CodeForbidden)
+			enginetest.Refusal(s.t, err, engine.CodeForbidden)
 		},
-		"the provider's logout of a session": func(s *site, _, _ *core.Identity) {
+		"the provider's logout of a session": func(s *site, _, _ *engine.Identity) {
 			s.a.Succeeds(providers.LogoutProvided(ctx, s.a.Engine, providers.ProvidedLogout{Issuer: issuer, Session: "sid"}))
 		},
-		"the provider's logout of a person": func(s *site, _, _ *core.Identity) {
+		"the provider's logout of a person": func(s *site, _, _ *engine.Identity) {
 			s.a.Succeeds(providers.LogoutProvided(ctx, s.a.Engine, providers.ProvidedLogout{Issuer: issuer, Subject: "dan", ID: "1", IssuedAt: s.clock.Now()}))
 		},
 	} {
@@ -251,12 +252,12 @@ func TestRevocationOutlastsAnyRenewal(t *testing.T) {
 	s.a.Succeeds(accounts.Logout(t.Context(), s.a.Engine, s.a.Identify(s.login(firefox))))
 	origin := s.a.Store().Origin()
 	last := s.a.Position().Seq(origin)
-	var revoked *core.TokenRevoked
+	var revoked *engine.TokenRevoked
 	for entry, err := range s.a.Storage.Events(origin, last-1, last) {
 		s.a.Must(err)
 		event, err := entry.Load()
 		s.a.Must(err)
-		revoked, _ = event.Payload.(*core.TokenRevoked)
+		revoked, _ = event.Payload.(*engine.TokenRevoked)
 	}
 	if revoked == nil || revoked.Expires.Std().Before(s.clock.Now().AddDate(50, 0, 0)) {
 		t.Errorf("the revocation is %+v", revoked)
@@ -266,19 +267,19 @@ func TestRevocationOutlastsAnyRenewal(t *testing.T) {
 func TestProgramsKeepTheirExpiry(t *testing.T) {
 	s := newSite(t)
 	browser, script := s.login(firefox), s.login("curl/8.14")
-	bot, _, _, err := accounts.IssueToken(t.Context(), s.a.Engine, core.TheOperator, s.a.AddBot("bot").User, firefox, lifetime)
+	bot, _, _, err := accounts.IssueToken(t.Context(), s.a.Engine, engine.TheOperator, s.a.AddBot("bot").User, firefox, lifetime)
 	s.a.Must(err)
 	s.clock.Forward(10 * day)
 	s.wantRefusal(script, "program")
 	s.wantRefusal(bot, "program")
 
 	who := s.a.Identify(browser)
-	limited := core.SessionOf(who)
-	limited.Scope = &core.TokenScope{ReadOnly: true}
+	limited := engine.SessionOf(who)
+	limited.Scope = &engine.TokenScope{ReadOnly: true}
 	for name, c := range map[string]feature.Call{
 		"a bearer token":  {Who: who},
 		"a limited token": {Who: limited.Identity(), Cookie: true},
-		"another backend": {Who: &core.Identity{User: who.User, Expires: who.Expires}, Cookie: true},
+		"another backend": {Who: &engine.Identity{User: who.User, Expires: who.Expires}, Cookie: true},
 	} {
 		out, next := s.call(s.a, c)
 		if out.Refused != "program" || next != "" || listed(s.a, who) != out.Expires {
@@ -290,8 +291,8 @@ func TestProgramsKeepTheirExpiry(t *testing.T) {
 func TestGrantKeepsItsExpiry(t *testing.T) {
 	s := newSite(t)
 	who := s.a.Identify(s.login(firefox))
-	s.a.Succeeds(s.a.Update(t.Context(), func(u *core.Update) error {
-		return accounts.Grants.Set(u, core.OfUser(who.User), who.Token.String(), struct{}{})
+	s.a.Succeeds(s.a.Update(t.Context(), func(u *engine.Update) error {
+		return accounts.Grants.Set(u, engine.OfUser(who.User), who.Token.String(), struct{}{})
 	}))
 	s.clock.Forward(2 * day)
 	if out, next := s.call(s.a, feature.Call{Who: who, Cookie: true}); out.Refused != "program" || next != "" {
@@ -304,10 +305,10 @@ func TestRenewalIsNoProof(t *testing.T) {
 	cookie := s.login(firefox)
 	s.clock.Forward(2 * day)
 	s.use(s.a, &cookie)
-	enginetest.Refusal(t, accounts.RequireFreshProof(s.a.Engine, s.a.Identify(cookie)), core.CodeForbidden)
+	enginetest.Refusal(t, accounts.RequireFreshProof(s.a.Engine, s.a.Identify(cookie)), engine.CodeForbidden)
 
-	s.a.Succeeds(s.a.Update(t.Context(), func(u *core.Update) error {
-		return accounts.FactorRequirement.Set(u, core.OfServer, "", accounts.RequiredOfEveryone)
+	s.a.Succeeds(s.a.Update(t.Context(), func(u *engine.Update) error {
+		return accounts.FactorRequirement.Set(u, engine.OfServer, "", accounts.RequiredOfEveryone)
 	}))
 	s.clock.Forward(2 * day)
 	s.wantRefusal(cookie, "second_factor")

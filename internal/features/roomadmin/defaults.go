@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -14,34 +14,34 @@ import (
 // maxDefaultRooms limits the rooms that new accounts join.
 const maxDefaultRooms = 20 // each is one more membership to write for every new account
 
-var errNoDefaults = &core.Error{Code: core.CodeConflict, Message: "in app mode there are no default rooms: their members would see each other"}
+var errNoDefaults = &engine.Error{Code: engine.CodeConflict, Message: "in app mode there are no default rooms: their members would see each other"}
 
 // SetDefaultRoom decides whether new accounts join a room. While the room is private or archived,
 // they do not.
-func SetDefaultRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, on bool) (core.Receipt, error) {
+func SetDefaultRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID, on bool) (engine.Receipt, error) {
 	r, err := Get(e, who, room)
 	if err == nil && on && e.Config().AppMode {
 		err = errNoDefaults
 	}
 	if err == nil && on && (r.Private || r.Direct || r.Archived) {
-		err = &core.Error{Code: core.CodeConflict, Message: "only a public room can be a default room, and not while it is archived"}
+		err = &engine.Error{Code: engine.CodeConflict, Message: "only a public room can be a default room, and not while it is archived"}
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		r, err := b.Tx.Room(room)
 		if err != nil || r.Default == on {
 			return err
 		}
 		if rooms, err := b.Store().DefaultRooms(); err != nil || on && len(rooms) >= maxDefaultRooms {
-			return core.FirstError(err, errDefaultRooms)
+			return engine.FirstError(err, errDefaultRooms)
 		}
-		return b.Append(&core.Event{Kind: core.KindRoomDetails, Room: room, User: who.User, Payload: &core.RoomDetails{Default: &on, By: who.User}})
+		return b.Append(&engine.Event{Kind: engine.KindRoomDetails, Room: room, User: who.User, Payload: &engine.RoomDetails{Default: &on, By: who.User}})
 	})
 }
 
-var errDefaultRooms = &core.Error{Code: core.CodeConflict, Message: "the limit of 20 default rooms is reached"}
+var errDefaultRooms = &engine.Error{Code: engine.CodeConflict, Message: "the limit of 20 default rooms is reached"}
 
 // addStep is how many accounts one step of AddEveryone looks at, and addCommit how many of them one
 // commit adds: each sends a frame to every session of the room.
@@ -56,13 +56,13 @@ type AddStep struct {
 // AddEveryone adds existing accounts to a public room, in bounded steps. after is the ID in Next of the
 // step before, or zero to begin. It skips bots, guests, accounts that cannot sign in, and people who block the
 // room, are banned from it or are in too many rooms.
-func AddEveryone(ctx context.Context, e *core.Engine, who *core.Identity, room, after core.ID) (step AddStep, receipt core.Receipt, err error) {
+func AddEveryone(ctx context.Context, e *engine.Engine, who *engine.Identity, room, after engine.ID) (step AddStep, receipt engine.Receipt, err error) {
 	r, err := Get(e, who, room)
 	if err == nil && e.Config().AppMode {
 		err = errNoDefaults
 	}
 	if err == nil && (r.Private || r.Direct || r.Archived) {
-		err = &core.Error{Code: core.CodeConflict, Message: "everybody can be added only to a public room, and not while it is archived"}
+		err = &engine.Error{Code: engine.CodeConflict, Message: "everybody can be added only to a public room, and not while it is archived"}
 	}
 	if err != nil {
 		return step, receipt, err
@@ -72,9 +72,9 @@ func AddEveryone(ctx context.Context, e *core.Engine, who *core.Identity, room, 
 	if !next.IsZero() {
 		step.Next = new(next.String())
 	}
-	ids = slices.DeleteFunc(ids, func(user core.ID) bool {
+	ids = slices.DeleteFunc(ids, func(user engine.ID) bool {
 		skip := mayAdd(e, room, user)
-		if skip != nil && !core.Denied(skip) && !errors.Is(skip, core.ErrUnauthorized) {
+		if skip != nil && !engine.Denied(skip) && !errors.Is(skip, engine.ErrUnauthorized) {
 			err = skip
 		}
 		return skip != nil
@@ -86,7 +86,7 @@ func AddEveryone(ctx context.Context, e *core.Engine, who *core.Identity, room, 
 		if err != nil {
 			break
 		}
-		receipt, err = e.Manage(ctx, who, len(some)*core.WriteOverhead, func(b *core.Batch) (err error) {
+		receipt, err = e.Manage(ctx, who, len(some)*engine.WriteOverhead, func(b *engine.Batch) (err error) {
 			for i := 0; i < len(some) && err == nil; i++ {
 				err = groups.Join(b, room, some[i], who.User)
 			}
@@ -98,13 +98,13 @@ func AddEveryone(ctx context.Context, e *core.Engine, who *core.Identity, room, 
 }
 
 // mayAdd returns why AddEveryone skips a user.
-func mayAdd(e *core.Engine, room, user core.ID) error {
+func mayAdd(e *engine.Engine, room, user engine.ID) error {
 	role, err1 := e.Store().Role(room, user)
 	u, err2 := e.Store().User(user)
-	if err := core.FirstError(err1, err2); err != nil || role != core.RoleNone || u.Bot || u.Role == core.RoleGuest {
-		return core.FirstError(err, core.ErrForbidden)
+	if err := engine.FirstError(err1, err2); err != nil || role != engine.RoleNone || u.Bot || u.Role == engine.RoleGuest {
+		return engine.FirstError(err, engine.ErrForbidden)
 	}
-	if err := core.FirstError(e.CheckAccount(user), e.Accepts(user, room), core.RefuseBanned(e.Store(), room, user, rooms.ErrRoomBanned)); err != nil {
+	if err := engine.FirstError(e.CheckAccount(user), e.Accepts(user, room), engine.RefuseBanned(e.Store(), room, user, rooms.ErrRoomBanned)); err != nil {
 		return err
 	}
 	return rooms.MayJoin(e, user, false)

@@ -5,13 +5,17 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // roomsOf lists the names of the rooms that a user is in.
 func roomsOf(n *enginetest.API, who *engine.Identity) (names []string) {
 	n.T.Helper()
-	rooms, _, err := n.JoinedRooms(who.User, engine.ID{}, 100)
+	rooms, _, err := rooms.JoinedRooms(n.Engine, who.User, engine.ID{}, 100)
 	if err != nil {
 		n.T.Fatal(err)
 	}
@@ -31,11 +35,11 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 		}
 	})
 	before := n.AddUser("before")
-	setup, err := n.SetupInvite()
+	setup, err := invites.SetupInvite(n.Engine)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, token, _, err := n.Register(t.Context(), engine.Registering{Username: "root", Password: "password-root", Invite: setup})
+	_, token, _, err := accounts.Register(t.Context(), n.Engine, accounts.Registering{Username: "root", Password: "password-root", Invite: setup})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,10 +57,10 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 	n.AddPost(root, general, "older than ann")
 	lobby, shut := n.AddRoom("lobby", root), n.AddRoom("shut", root)
 	for _, room := range []engine.ID{lobby, shut} {
-		r, err := n.SetDefaultRoom(t.Context(), root, room, true)
+		r, err := roomadmin.SetDefaultRoom(t.Context(), n.Engine, root, room, true)
 		n.Succeeds(r, err)
 	}
-	_, _, err = n.UpdateRoom(t.Context(), root, shut, engine.RoomChange{Private: new(true)})
+	_, _, err = rooms.UpdateRoom(t.Context(), n.Engine, root, shut, engine.RoomChange{Private: new(true)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,11 +68,11 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, _, err := n.AddAccount(t.Context(), root, engine.NewAccount{Username: "made"})
+	made, _, err := accounts.AddAccount(t.Context(), n.Engine, root, accounts.NewAccount{Username: "made"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	bot, _, err := n.AddAccount(t.Context(), root, engine.NewAccount{Username: "bot", Bot: true})
+	bot, _, err := accounts.AddAccount(t.Context(), n.Engine, root, accounts.NewAccount{Username: "bot", Bot: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,8 +87,8 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 	if v, err := n.Room(ann, general); err != nil || v.Unread != 0 || v.Role != engine.RoleMember {
 		t.Errorf("general for a newcomer: %+v, %v", v, err)
 	}
-	_, private := n.SetDefaultRoom(t.Context(), root, shut, true)
-	_, stranger := n.SetDefaultRoom(t.Context(), ann, lobby, false)
+	_, private := roomadmin.SetDefaultRoom(t.Context(), n.Engine, root, shut, true)
+	_, stranger := roomadmin.SetDefaultRoom(t.Context(), n.Engine, ann, lobby, false)
 	if engine.AsError(private).Code != engine.CodeConflict || engine.AsError(stranger).Code != engine.CodeForbidden {
 		t.Errorf("a private room: %v; as a user: %v", private, stranger)
 	}
@@ -96,12 +100,12 @@ func TestFirstRoomMadeAgain(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	root := n.AddAdmin("root")
 	first, _ := n.FindRoom("general")
-	v, _, err := n.CreateRoom(t.Context(), root, engine.NewRoom{Name: "general", Topic: "all of us"})
+	v, _, err := rooms.CreateRoom(t.Context(), n.Engine, root, rooms.NewRoom{Name: "general", Topic: "all of us"})
 	if err != nil || v.ID != first || v.Topic != "all of us" || v.Role != engine.RoleOwner {
 		t.Errorf("%+v, %v", v, err)
 	}
 	n.AddPost(root, first, "hello")
-	if _, _, err := n.CreateRoom(t.Context(), root, engine.NewRoom{Name: "general"}); engine.AsError(err).Code != engine.CodeConflict {
+	if _, _, err := rooms.CreateRoom(t.Context(), n.Engine, root, rooms.NewRoom{Name: "general"}); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("made again after somebody wrote there: %v", err)
 	}
 }
@@ -122,7 +126,7 @@ func TestFirstRoomOfTwoNodes(t *testing.T) {
 			t.Errorf("%v: %v, %v", who.User, role, err)
 		}
 	}
-	if rooms, _, err := a.PublicRooms(ann, "", 10); err != nil || len(rooms) != 1 {
+	if rooms, _, err := rooms.PublicRooms(a.Engine, ann, "", 10); err != nil || len(rooms) != 1 {
 		t.Errorf("rooms: %+v, %v", rooms, err)
 	}
 }

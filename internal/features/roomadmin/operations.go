@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -55,7 +55,7 @@ type adminRoomList feature.List[AdminRoom]
 
 func listRooms(_ context.Context, c *feature.Call, _ feature.None) (adminRoomList, error) {
 	f := feature.ListFilter{Search: c.Query.Get("search"), Kind: c.Query.Get("kind")}
-	return feature.Page(c, func(after core.ID, n int) ([]AdminRoom, core.ID, error) {
+	return feature.Page(c, func(after engine.ID, n int) ([]AdminRoom, engine.ID, error) {
 		return FilterRooms(c.Engine, c.Who, f, after, n)
 	})
 }
@@ -117,7 +117,7 @@ type newAdminRoom struct {
 	Owner   string     `json:"owner,omitempty" schema:"Ref"`
 	Members []string   `json:"members,omitempty" schema:"maxItems=100"` // by id, username, or sub: and a subject, which needs no account yet
 
-	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
 }
 
 func addRoom(ctx context.Context, c *feature.Call, in newAdminRoom) (out AdminRoom, err error) {
@@ -130,7 +130,7 @@ func addRoom(ctx context.Context, c *feature.Call, in newAdminRoom) (out AdminRo
 	if in.Private != nil {
 		n.Private = *in.Private
 	}
-	var owner core.User
+	var owner engine.User
 	if in.Owner != "" {
 		if owner, err = c.Engine.FindUser(in.Owner); err != nil {
 			return out, feature.Unknown("owner", "owner", err)
@@ -172,14 +172,14 @@ type adminRoomChange struct {
 	Title    *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
 	Topic    *string `json:"topic,omitempty" schema:"maxLength=1000"`
 
-	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
 }
 
 func changeRoom(ctx context.Context, c *feature.Call, in adminRoomChange) (out AdminRoom, err error) {
 	if in == (adminRoomChange{}) {
 		return out, feature.Invalid("archived", "required", "nothing to change: set name, title, topic, data, archived or default")
 	}
-	if change := (core.RoomChange{Name: in.Name, Title: in.Title, Topic: in.Topic, Data: in.Data}); change != (core.RoomChange{}) {
+	if change := (engine.RoomChange{Name: in.Name, Title: in.Title, Topic: in.Topic, Data: in.Data}); change != (engine.RoomChange{}) {
 		c.Receipt, err = AdminUpdateRoom(ctx, c.Engine, c.Who, c.Room, change)
 	}
 	if err == nil && in.Archived != nil {
@@ -199,37 +199,37 @@ func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.N
 }
 
 func listMembers(_ context.Context, c *feature.Call, _ feature.None) (rooms.MemberList, error) {
-	page, err := feature.Page(c, func(after core.ID, n int) ([]core.Member, core.ID, error) {
+	page, err := feature.Page(c, func(after engine.ID, n int) ([]engine.Member, engine.ID, error) {
 		return AdminMembers(c.Engine, c.Who, c.Room, after, n)
 	})
 	return rooms.MemberList{Items: page.Items, Next: page.Next}, err
 }
 
 func setMember(ctx context.Context, c *feature.Call, in rooms.RoleChange) (feature.None, error) {
-	var role core.Role
-	if err := role.UnmarshalText([]byte(in.Role)); err != nil || role == core.RoleNone {
-		return feature.None{}, core.FirstError(err, feature.Invalid("role", "required", "role must be owner, moderator or member"))
+	var role engine.Role
+	if err := role.UnmarshalText([]byte(in.Role)); err != nil || role == engine.RoleNone {
+		return feature.None{}, engine.FirstError(err, feature.Invalid("role", "required", "role must be owner, moderator or member"))
 	}
 	return giveRole(ctx, c, role)
 }
 
 func removeMember(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return giveRole(ctx, c, core.RoleNone)
+	return giveRole(ctx, c, engine.RoleNone)
 }
 
-func giveRole(ctx context.Context, c *feature.Call, role core.Role) (feature.None, error) {
+func giveRole(ctx context.Context, c *feature.Call, role engine.Role) (feature.None, error) {
 	user, err := c.Engine.UserID(c.Path["user"])
-	if err == nil && role != core.RoleNone { // a removal may come before the user's first request
+	if err == nil && role != engine.RoleNone { // a removal may come before the user's first request
 		_, err = c.Engine.FindUser(c.Path["user"])
 	}
-	if errors.Is(err, core.ErrNotFound) {
-		err = &core.Error{Code: core.CodeNotFound, Message: "there is no such user: name them by id, by username, or by sub: and their subject. POST /admin/users creates an account in advance"}
+	if errors.Is(err, engine.ErrNotFound) {
+		err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such user: name them by id, by username, or by sub: and their subject. POST /admin/users creates an account in advance"}
 	}
 	if err != nil {
 		return feature.None{}, err
 	}
-	set := func() (core.Receipt, error) { return AdminSetMember(ctx, c.Engine, c.Who, c.Room, user, role) }
-	if role == core.RoleNone {
+	set := func() (engine.Receipt, error) { return AdminSetMember(ctx, c.Engine, c.Who, c.Room, user, role) }
+	if role == engine.RoleNone {
 		return c.Done(set())
 	}
 	return c.Done(rooms.Announcing(ctx, c, user, set))
@@ -237,7 +237,7 @@ func giveRole(ctx context.Context, c *feature.Call, role core.Role) (feature.Non
 
 // addEveryone is one step of adding all accounts to a room.
 type addEveryone struct {
-	Cursor core.ID `json:"cursor,omitzero"` // next of the previous response
+	Cursor engine.ID `json:"cursor,omitzero"` // next of the previous response
 }
 
 func addAll(ctx context.Context, c *feature.Call, in addEveryone) (out AddStep, err error) {

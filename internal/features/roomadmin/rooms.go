@@ -4,7 +4,7 @@ package roomadmin
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -13,21 +13,21 @@ import (
 
 // AdminRoom is a room as administrators see it.
 type AdminRoom struct {
-	core.Room
-	Key       string     `json:"key,omitempty"` // the backend's own identifier
-	CreatedAt core.Time  `json:"created_at"`
-	Last      *core.Last `json:"last"` // the newest message; nil in an empty room
+	engine.Room
+	Key       string       `json:"key,omitempty"` // the backend's own identifier
+	CreatedAt engine.Time  `json:"created_at"`
+	Last      *engine.Last `json:"last"` // the newest message; nil in an empty room
 }
 
 // List lists all rooms in order of ID, starting after a given one. next is the ID to
 // continue after; zero at the end.
-func List(e *core.Engine, who *core.Identity, after core.ID, limit int) (items []AdminRoom, next core.ID, err error) {
+func List(e *engine.Engine, who *engine.Identity, after engine.ID, limit int) (items []AdminRoom, next engine.ID, err error) {
 	if err := e.Administers(who); err != nil {
-		return nil, core.ID{}, err
+		return nil, engine.ID{}, err
 	}
 	ids, err := e.Store().Rooms(after, limit+1)
 	if err != nil {
-		return nil, core.ID{}, err
+		return nil, engine.ID{}, err
 	}
 	ids, next = feature.PageOfIDs(ids, limit)
 	items, err = loadAll(e, ids)
@@ -35,14 +35,14 @@ func List(e *core.Engine, who *core.Identity, after core.ID, limit int) (items [
 }
 
 // Get returns one room.
-func Get(e *core.Engine, who *core.Identity, room core.ID) (AdminRoom, error) {
+func Get(e *engine.Engine, who *engine.Identity, room engine.ID) (AdminRoom, error) {
 	if err := e.Administers(who); err != nil {
 		return AdminRoom{}, err
 	}
 	return load(e, room)
 }
 
-func load(e *core.Engine, room core.ID) (AdminRoom, error) {
+func load(e *engine.Engine, room engine.ID) (AdminRoom, error) {
 	r, err := e.Store().Room(room)
 	if err != nil {
 		return AdminRoom{}, err
@@ -57,44 +57,44 @@ func load(e *core.Engine, room core.ID) (AdminRoom, error) {
 	}
 	last, err := e.Store().Last(room)
 	if err == nil && !last.IsZero() {
-		a.Last = &core.Last{ID: last, At: last.Time()}
+		a.Last = &engine.Last{ID: last, At: last.Time()}
 	}
 	return a, err
 }
 
 // ArchiveRoom makes a room read-only, or writable again.
-func ArchiveRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, archived bool) (core.Receipt, error) {
+func ArchiveRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID, archived bool) (engine.Receipt, error) {
 	if _, err := Get(e, who, room); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		r, err := b.Tx.Room(room)
 		if err != nil || r.Archived == archived {
 			return err
 		}
-		return b.Append(&core.Event{Kind: core.KindRoomArchived, Room: room, User: who.User, Payload: &core.RoomArchived{Archived: archived, By: who.User}})
+		return b.Append(&engine.Event{Kind: engine.KindRoomArchived, Room: room, User: who.User, Payload: &engine.RoomArchived{Archived: archived, By: who.User}})
 	})
 }
 
 // AdminDeleteRoom permanently deletes any room.
-func AdminDeleteRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID) (core.Receipt, error) {
+func AdminDeleteRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID) (engine.Receipt, error) {
 	if _, err := Get(e, who, room); err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-		return b.Append(&core.Event{Kind: core.KindRoomDeleted, Room: room, User: who.User, Payload: &core.RoomDeleted{By: who.User}})
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		return b.Append(&engine.Event{Kind: engine.KindRoomDeleted, Room: room, User: who.User, Payload: &engine.RoomDeleted{By: who.User}})
 	})
 }
 
 // AdminMembers lists the members of any room in order of ID, starting after a given one.
 // next is the ID to continue after; zero at the end.
-func AdminMembers(e *core.Engine, who *core.Identity, room, after core.ID, limit int) (members []core.Member, next core.ID, err error) {
+func AdminMembers(e *engine.Engine, who *engine.Identity, room, after engine.ID, limit int) (members []engine.Member, next engine.ID, err error) {
 	if _, err := Get(e, who, room); err != nil {
-		return nil, core.ID{}, err
+		return nil, engine.ID{}, err
 	}
 	members, err = e.Store().Members(room, after, limit+1)
 	if err != nil {
-		return nil, core.ID{}, err
+		return nil, engine.ID{}, err
 	}
 	if len(members) > limit {
 		members = members[:limit]
@@ -109,44 +109,44 @@ func AdminMembers(e *core.Engine, who *core.Identity, room, after core.ID, limit
 // AdminSetMember sets a user's role in any room except direct ones. RoleNone removes the
 // user. In app mode, and from a room with a key, it also removes a user who has not joined yet, so
 // that their tokens no longer let them in.
-func AdminSetMember(ctx context.Context, e *core.Engine, who *core.Identity, room, user core.ID, role core.Role) (core.Receipt, error) {
+func AdminSetMember(ctx context.Context, e *engine.Engine, who *engine.Identity, room, user engine.ID, role engine.Role) (engine.Receipt, error) {
 	r, err := Get(e, who, room)
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
 	had, err := e.Store().Role(room, user)
 	switch {
 	case err != nil:
 	case r.Direct:
-		err = &core.Error{Code: core.CodeConflict, Message: "the members of a direct room cannot change"}
-	case role > core.RoleOwner:
-		err = core.InvalidField("role", "unknown", "role must be owner, moderator or member")
-	case role != core.RoleNone:
+		err = &engine.Error{Code: engine.CodeConflict, Message: "the members of a direct room cannot change"}
+	case role > engine.RoleOwner:
+		err = engine.InvalidField("role", "unknown", "role must be owner, moderator or member")
+	case role != engine.RoleNone:
 		err = mayEnter(e, r.Room, user, had)
 	case e.Config().AppMode || r.Key != "":
-		return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
-			return b.Append(&core.Event{Kind: core.KindMemberSet, Room: room, User: user, Payload: &core.MemberSet{By: who.User}})
+		return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+			return b.Append(&engine.Event{Kind: engine.KindMemberSet, Room: room, User: user, Payload: &engine.MemberSet{By: who.User}})
 		})
-	case had == core.RoleNone:
-		err = core.ErrNotFound
+	case had == engine.RoleNone:
+		err = engine.ErrNotFound
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
 	return rooms.WriteRole(ctx, e, who, room, user, role)
 }
 
 // mayEnter checks that a user may be given a role in a room.
-func mayEnter(e *core.Engine, r core.Room, user core.ID, had core.Role) error {
+func mayEnter(e *engine.Engine, r engine.Room, user engine.ID, had engine.Role) error {
 	st, err := e.Store().Standing(user)
 	switch {
 	case err != nil:
 		return err
 	case st.Deleted:
-		return core.ErrDeleted
+		return engine.ErrDeleted
 	case r.Archived:
-		return core.ErrArchived
-	case had == core.RoleNone:
+		return engine.ErrArchived
+	case had == engine.RoleNone:
 		return rooms.MayJoin(e, user, false)
 	}
 	return nil
@@ -154,70 +154,70 @@ func mayEnter(e *core.Engine, r core.Room, user core.ID, had core.Role) error {
 
 // AdminCreateRoom creates a room on behalf of a user, who becomes its owner and first member. A room
 // with a key, and any room in app mode, needs no owner. In app mode the room is private.
-func AdminCreateRoom(ctx context.Context, e *core.Engine, who *core.Identity, owner core.ID, n rooms.NewRoom) (AdminRoom, core.Receipt, error) {
+func AdminCreateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, owner engine.ID, n rooms.NewRoom) (AdminRoom, engine.Receipt, error) {
 	return createWith(ctx, e, who, owner, n, nil)
 }
 
-func createWith(ctx context.Context, e *core.Engine, who *core.Identity, owner core.ID, n rooms.NewRoom, refs []string) (AdminRoom, core.Receipt, error) {
+func createWith(ctx context.Context, e *engine.Engine, who *engine.Identity, owner engine.ID, n rooms.NewRoom, refs []string) (AdminRoom, engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return AdminRoom{}, core.Receipt{}, err
+		return AdminRoom{}, engine.Receipt{}, err
 	}
 	if !owner.IsZero() || n.Key == "" && !e.Config().AppMode {
 		if err := rooms.CheckUser(e, owner); err != nil {
-			return AdminRoom{}, core.Receipt{}, err
+			return AdminRoom{}, engine.Receipt{}, err
 		}
 	}
 	members, err := rooms.FindFirstMembers(e, refs)
 	if err != nil {
-		return AdminRoom{}, core.Receipt{}, err
+		return AdminRoom{}, engine.Receipt{}, err
 	}
 	id, receipt, err := rooms.CreateFor(ctx, e, who, owner, n, members...)
 	if err != nil {
-		return AdminRoom{}, core.Receipt{}, err
+		return AdminRoom{}, engine.Receipt{}, err
 	}
 	r, err := load(e, id)
 	return r, receipt, err
 }
 
 // AdminUpdateRoom changes the name, title or topic of any room except direct ones, and the data of all.
-func AdminUpdateRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, c core.RoomChange) (core.Receipt, error) {
+func AdminUpdateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID, c engine.RoomChange) (engine.Receipt, error) {
 	r, err := Get(e, who, room)
 	switch {
 	case err != nil:
-	case r.Direct && c != core.RoomChange{Data: c.Data}:
-		err = &core.Error{Code: core.CodeConflict, Message: "a direct room has no name, title or topic"}
+	case r.Direct && c != engine.RoomChange{Data: c.Data}:
+		err = &engine.Error{Code: engine.CodeConflict, Message: "a direct room has no name, title or topic"}
 	case c.Private != nil:
 		err = rooms.ErrOpening
 	default:
 		c, err = rooms.CheckedChange(c)
 	}
 	if err != nil {
-		return core.Receipt{}, err
+		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error { return rooms.ChangeRoom(e, b, who.User, r.Room, c) })
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error { return rooms.ChangeRoom(e, b, who.User, r.Room, c) })
 }
 
 // maxExamined bounds the work for a page of ownerless rooms, in members. A room costs as much as roomCost of them.
 const maxExamined, roomCost = 25_000, 10
 
 // FilterRooms is AllRooms with a filter.
-func FilterRooms(e *core.Engine, who *core.Identity, f feature.ListFilter, after core.ID, limit int) (items []AdminRoom, next core.ID, err error) {
+func FilterRooms(e *engine.Engine, who *engine.Identity, f feature.ListFilter, after engine.ID, limit int) (items []AdminRoom, next engine.ID, err error) {
 	if f == (feature.ListFilter{}) {
 		return List(e, who, after, limit)
 	}
-	if err := core.FirstError(e.Administers(who), core.CheckText("search", f.Search, 0, core.MaxSearch)); err != nil {
-		return nil, core.ID{}, err
+	if err := engine.FirstError(e.Administers(who), engine.CheckText("search", f.Search, 0, engine.MaxSearch)); err != nil {
+		return nil, engine.ID{}, err
 	}
 	if f.Kind != "" && f.Kind != "named" && f.Kind != "direct" && f.Kind != "ownerless" {
-		return nil, core.ID{}, core.InvalidField("kind", "unknown", "kind must be named, direct or ownerless")
+		return nil, engine.ID{}, engine.InvalidField("kind", "unknown", "kind must be named, direct or ownerless")
 	}
 	if f.Kind == "ownerless" && e.AppMode() {
-		return nil, core.ID{}, nil
+		return nil, engine.ID{}, nil
 	}
 	words, page := nameindex.WordsOf(f.Search), feature.ScannedPage{Limit: limit}
 	var failed error
 	examined := 0
-	err = e.Store().ScanRooms(after, func(r core.Room) bool {
+	err = e.Store().ScanRooms(after, func(r engine.Room) bool {
 		ofKind := f.Kind == "" || r.Direct == (f.Kind == "direct")
 		matches := ofKind && (len(words) == 0 || nameindex.HasWords(nameindex.Searchable(r.Title, r.Name), words))
 		if matches && f.Kind == "ownerless" {
@@ -225,7 +225,7 @@ func FilterRooms(e *core.Engine, who *core.Identity, f feature.ListFilter, after
 			if matches = err == nil; matches {
 				matches, err = rooms.Ownerless(e, whole)
 			}
-			failed, examined = core.IgnoreNotFound(err), examined+roomCost+whole.Members
+			failed, examined = engine.IgnoreNotFound(err), examined+roomCost+whole.Members
 		}
 		if failed != nil || !page.Add(r.ID, matches) {
 			return false
@@ -235,13 +235,13 @@ func FilterRooms(e *core.Engine, who *core.Identity, f feature.ListFilter, after
 		}
 		return page.Next.IsZero()
 	})
-	if err = core.FirstError(err, failed); err != nil {
-		return nil, core.ID{}, err
+	if err = engine.FirstError(err, failed); err != nil {
+		return nil, engine.ID{}, err
 	}
 	items, err = loadAll(e, page.IDs)
 	return items, page.Next, err
 }
 
-func loadAll(e *core.Engine, ids []core.ID) ([]AdminRoom, error) {
-	return core.Each(ids, func(id core.ID) (AdminRoom, error) { return load(e, id) })
+func loadAll(e *engine.Engine, ids []engine.ID) ([]AdminRoom, error) {
+	return engine.Each(ids, func(id engine.ID) (AdminRoom, error) { return load(e, id) })
 }

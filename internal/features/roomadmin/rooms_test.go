@@ -5,6 +5,9 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -20,16 +23,16 @@ func TestArchivedRoom(t *testing.T) {
 	room := n.AddRoom("garden", ann, bob)
 	m := n.AddPost(ann, room, "old")
 	live := n.AddClient(ann)
-	r, err := n.ArchiveRoom(t.Context(), root, room, true)
+	r, err := roomadmin.ArchiveRoom(t.Context(), n.Engine, root, room, true)
 	n.Succeeds(r, err)
 	live.Await(enginetest.Frame{Type: "room_updated", ID: room})
 	_, _, post := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "x"})
 	_, _, edit := n.Edit(t.Context(), ann, room, m.ID, "y")
 	_, react := n.React(t.Context(), bob, room, m.ID, "+1", false)
-	_, _, join := n.Join(t.Context(), root, room)
-	_, invite := n.SetMember(t.Context(), ann, room, root.User, engine.RoleMember)
-	_, admin := n.AdminSetMember(t.Context(), root, room, root.User, engine.RoleMember)
-	_, _, rename := n.UpdateRoom(t.Context(), ann, room, engine.RoomChange{Topic: new("t")})
+	_, _, join := rooms.Join(t.Context(), n.Engine, root, room)
+	_, invite := rooms.SetMember(t.Context(), n.Engine, ann, room, root.User, engine.RoleMember)
+	_, admin := roomadmin.AdminSetMember(t.Context(), n.Engine, root, room, root.User, engine.RoleMember)
+	_, _, rename := rooms.UpdateRoom(t.Context(), n.Engine, ann, room, engine.RoomChange{Topic: new("t")})
 	for what, err := range map[string]error{"post": post, "edit": edit, "react": react, "join": join, "invite": invite, "admin": admin, "rename": rename} {
 		if e := engine.AsError(err); err == nil || e.Code != engine.CodeConflict || e.Message != "the room is archived" {
 			t.Errorf("%s: %v", what, err)
@@ -38,10 +41,10 @@ func TestArchivedRoom(t *testing.T) {
 	if p, err := n.History(bob, room, engine.Range{Limit: 5}); err != nil || len(p.Items) != 1 {
 		t.Errorf("reading: %v", err)
 	}
-	if list, _, err := n.PublicRooms(ann, "", 10); err != nil || len(list) != 1 || list[0].Name != "general" {
+	if list, _, err := rooms.PublicRooms(n.Engine, ann, "", 10); err != nil || len(list) != 1 || list[0].Name != "general" {
 		t.Errorf("listed as public: %+v, %v", list, err)
 	}
-	if list, _, err := n.JoinedRooms(ann.User, engine.ID{}, 10); err != nil || len(list) != 2 || !list[0].Archived {
+	if list, _, err := rooms.JoinedRooms(n.Engine, ann.User, engine.ID{}, 10); err != nil || len(list) != 2 || !list[0].Archived {
 		t.Errorf("joined: %+v, %v", list, err)
 	}
 	jwt, err := n.Authenticate(t.Context(), "jwt")
@@ -52,9 +55,9 @@ func TestArchivedRoom(t *testing.T) {
 	if _, err := n.Authenticate(t.Context(), "jwt"); err != nil || !n.Position().Equal(before) {
 		t.Errorf("a token that names an archived room writes each time: %v", err)
 	}
-	r, err = n.Leave(t.Context(), bob, room)
+	r, err = rooms.Leave(t.Context(), n.Engine, bob, room)
 	n.Succeeds(r, err)
-	r, err = n.ArchiveRoom(t.Context(), root, room, false)
+	r, err = roomadmin.ArchiveRoom(t.Context(), n.Engine, root, room, false)
 	n.Succeeds(r, err)
 	n.AddPost(ann, room, "new")
 	if _, err := n.Authenticate(t.Context(), "jwt"); err != nil {
@@ -70,43 +73,43 @@ func TestI9PrivateRooms(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
-	v, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "cellar", Private: true})
+	v, _, err := rooms.CreateRoom(t.Context(), n.Engine, ann, rooms.NewRoom{Name: "cellar", Private: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, _, err := n.DirectRoom(t.Context(), ann, []engine.ID{bob.User})
+	d, _, err := rooms.DirectRoom(t.Context(), n.Engine, ann, []engine.ID{bob.User})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, room := range []engine.ID{v.ID, d.ID} {
 		m := n.AddPost(ann, room, "hush")
-		if _, err := n.AdminMessage(root, m.ID); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := messageadmin.AdminMessage(n.Engine, root, m.ID); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("I9: read by an administrator: %v", err)
 		}
-		if got, err := n.AdminMessage(engine.TheOperator, m.ID); err != nil || got.Body != "hush" {
+		if got, err := messageadmin.AdminMessage(n.Engine, engine.TheOperator, m.ID); err != nil || got.Body != "hush" {
 			t.Errorf("the operator: %+v, %v", got, err)
 		}
-		r, err := n.AdminDeleteMessage(t.Context(), root, m.ID)
+		r, err := messageadmin.AdminDeleteMessage(t.Context(), n.Engine, root, m.ID)
 		n.Succeeds(r, err)
 		if got, err := n.Message(ann, room, m.ID); err != nil || !got.Deleted {
 			t.Errorf("not deleted: %+v, %v", got, err)
 		}
 	}
-	rooms, next, err := n.AllRooms(root, engine.ID{}, 10)
+	rooms, next, err := roomadmin.List(n.Engine, root, engine.ID{}, 10)
 	if err != nil || len(rooms) != 3 || !next.IsZero() || rooms[0].CreatedAt == 0 || rooms[0].Last == nil {
 		t.Errorf("%+v, %v", rooms, err)
 	}
-	if _, err := n.AdminSetMember(t.Context(), root, d.ID, root.User, engine.RoleMember); engine.AsError(err).Code != engine.CodeConflict {
+	if _, err := roomadmin.AdminSetMember(t.Context(), n.Engine, root, d.ID, root.User, engine.RoleMember); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("I9: into a direct room: %v", err)
 	}
-	r, err := n.AdminSetMember(t.Context(), root, v.ID, bob.User, engine.RoleOwner)
+	r, err := roomadmin.AdminSetMember(t.Context(), n.Engine, root, v.ID, bob.User, engine.RoleOwner)
 	n.Succeeds(r, err)
-	if list, _, err := n.AdminMembers(root, v.ID, engine.ID{}, 10); err != nil || len(list) != 2 || list[1].RoomRole != engine.RoleOwner {
+	if list, _, err := roomadmin.AdminMembers(n.Engine, root, v.ID, engine.ID{}, 10); err != nil || len(list) != 2 || list[1].RoomRole != engine.RoleOwner {
 		t.Errorf("%+v, %v", list, err)
 	}
-	r, err = n.AdminDeleteRoom(t.Context(), root, v.ID)
+	r, err = roomadmin.AdminDeleteRoom(t.Context(), n.Engine, root, v.ID)
 	n.Succeeds(r, err)
-	if _, err := n.AdminRoom(root, v.ID); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := roomadmin.Get(n.Engine, root, v.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a deleted room: %v", err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/invites"
@@ -27,23 +27,23 @@ const (
 )
 
 // replacements has an original and its copy in each key. If that copy is deleted too, the next one replaces it.
-var replacements = core.RecordType[bool]{Name: "server.room-replacement", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakRoom, lifecycle.WeakRoom}}
+var replacements = engine.RecordType[bool]{Name: "server.room-replacement", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakRoom, lifecycle.WeakRoom}}
 
 // Feature declares the records.
 var Feature = feature.Feature{Name: "room-restore", Records: lifecycle.List(replacements)}
 
 // Saved is who reads a room in a backup.
 type Saved struct {
-	Room    core.ID      `json:"room"`
+	Room    engine.ID    `json:"room"`
 	Private bool         `json:"private"`
-	Members []core.ID    `json:"members"`
+	Members []engine.ID  `json:"members"`
 	Groups  groups.Saved `json:"groups"`
 }
 
 // SavedIn reads the store of a backup.
-func SavedIn(backup core.FullStore, room core.ID) (Saved, error) {
+func SavedIn(backup engine.FullStore, room engine.ID) (Saved, error) {
 	r, err1 := backup.Room(room)
-	members, err2 := backup.Members(room, core.ID{}, r.Members+1)
+	members, err2 := backup.Members(room, engine.ID{}, r.Members+1)
 	attached, err3 := groups.SavedIn(backup, room)
 	s := Saved{Room: room, Private: r.Private, Groups: attached}
 	for _, m := range members {
@@ -62,33 +62,33 @@ type Gains struct {
 
 // Person is somebody who gains access.
 type Person struct {
-	ID       core.ID `json:"id"`
-	Username string  `json:"username"`
-	Group    string  `json:"group,omitempty"` // that admits them
+	ID       engine.ID `json:"id"`
+	Username string    `json:"username"`
+	Group    string    `json:"group,omitempty"` // that admits them
 }
 
 // Plan is what a restore would do.
 type Plan struct {
 	Gains Gains `json:"gains"`
 	// Lapsed are members in the backup whose grant has ended. They must not join, even for a moment.
-	Lapsed   []core.ID `json:"lapsed"`
-	Replaces bool      `json:"replaces"` // the original is deleted
-	Messages []core.ID `json:"messages"` // whose copies Replace needs
+	Lapsed   []engine.ID `json:"lapsed"`
+	Replaces bool        `json:"replaces"` // the original is deleted
+	Messages []engine.ID `json:"messages"` // whose copies Replace needs
 }
 
 // Prepare returns the plan for a room. It changes nothing.
-func Prepare(ctx context.Context, e *core.Engine, s Saved) (p Plan, err error) {
+func Prepare(ctx context.Context, e *engine.Engine, s Saved) (p Plan, err error) {
 	original, err1 := e.Store().RoomState(s.Room)
 	outcome, err2 := s.Groups.Predict(e, s.Members)
 	gone, err3 := replaced(e, s.Room)
 	messages, err4 := references.MessagesToMove(ctx, e, s.Room)
-	err = cmp.Or(core.IgnoreNotFound(err1), err2, err3, err4)
+	err = cmp.Or(engine.IgnoreNotFound(err1), err2, err3, err4)
 	p = Plan{Gains: Gains{Public: original.Private && !s.Private, Groups: outcome.Attached}, Replaces: len(gone) > 0, Messages: messages}
-	p.Lapsed = slices.DeleteFunc(slices.Clone(s.Members), func(user core.ID) bool { _, stays := outcome.Members[user]; return stays })
+	p.Lapsed = slices.DeleteFunc(slices.Clone(s.Members), func(user engine.ID) bool { _, stays := outcome.Members[user]; return stays })
 	for user, group := range outcome.Members {
 		role, err1 := e.Store().Role(s.Room, user) // a deleted room keeps its last members
 		u, err2 := e.Store().User(user)
-		if err = cmp.Or(err, err1, core.IgnoreNotFound(err2)); role == core.RoleNone && err2 == nil {
+		if err = cmp.Or(err, err1, engine.IgnoreNotFound(err2)); role == engine.RoleNone && err2 == nil {
 			p.Gains.People = append(p.Gains.People, Person{user, u.Username, group})
 		}
 	}
@@ -102,18 +102,18 @@ func Prepare(ctx context.Context, e *core.Engine, s Saved) (p Plan, err error) {
 }
 
 // replaced returns the deleted rooms among an original and its earlier replacements.
-func replaced(e *core.Engine, original core.ID) ([]core.ID, error) {
-	rooms := []core.ID{original}
-	all, err := replacements.List(e.Store(), core.OfServer)
+func replaced(e *engine.Engine, original engine.ID) ([]engine.ID, error) {
+	rooms := []engine.ID{original}
+	all, err := replacements.List(e.Store(), engine.OfServer)
 	for _, r := range all {
 		if rest, ok := strings.CutPrefix(r.Key, original.String()+"/"); ok {
-			earlier, _ := core.ParseID(rest)
+			earlier, _ := engine.ParseID(rest)
 			rooms = append(rooms, earlier)
 		}
 	}
-	rooms = slices.DeleteFunc(rooms, func(room core.ID) bool {
+	rooms = slices.DeleteFunc(rooms, func(room engine.ID) bool {
 		state, failed := e.Store().RoomState(room)
-		err = cmp.Or(err, core.IgnoreNotFound(failed))
+		err = cmp.Or(err, engine.IgnoreNotFound(failed))
 		return state.Deleted == 0
 	})
 	return rooms, err
@@ -121,25 +121,25 @@ func replaced(e *core.Engine, original core.ID) ([]core.ID, error) {
 
 // Replacement names a finished copy.
 type Replacement struct {
-	Original core.ID             `json:"original"`
-	Copy     core.ID             `json:"copy"`
-	Messages map[core.ID]core.ID `json:"messages"` // the copies of Plan.Messages, as far as there are any
+	Original engine.ID               `json:"original"`
+	Copy     engine.ID               `json:"copy"`
+	Messages map[engine.ID]engine.ID `json:"messages"` // the copies of Plan.Messages, as far as there are any
 }
 
 // Replace points the references to a deleted room at its copy. If the original exists, it keeps them.
-func Replace(ctx context.Context, e *core.Engine, r Replacement) error {
+func Replace(ctx context.Context, e *engine.Engine, r Replacement) error {
 	gone, err1 := replaced(e, r.Original)
 	_, err2 := e.Store().Room(r.Copy)
 	if err := cmp.Or(err1, err2); err != nil || len(gone) == 0 {
 		return err
 	}
-	_, err := e.Update(ctx, func(u *core.Update) error {
-		return replacements.Set(u, core.OfServer, r.Original.String()+"/"+r.Copy.String(), true)
+	_, err := e.Update(ctx, func(u *engine.Update) error {
+		return replacements.Set(u, engine.OfServer, r.Original.String()+"/"+r.Copy.String(), true)
 	})
 	for i := 0; err == nil && i < len(gone); i++ {
-		err = references.Move(ctx, e, gone[i], r.Copy, func(message core.ID) core.ID {
+		err = references.Move(ctx, e, gone[i], r.Copy, func(message engine.ID) engine.ID {
 			if gone[i] != r.Original && message.Origin() == gone[i].Origin() { // copies of a message share their stamp
-				return core.MakeID(message.Stamp(), r.Copy.Origin())
+				return engine.MakeID(message.Stamp(), r.Copy.Origin())
 			}
 			return cmp.Or(r.Messages[message], message)
 		})

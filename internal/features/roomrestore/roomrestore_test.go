@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
@@ -17,16 +17,16 @@ import (
 
 func TestPlanNamesThoseWhoJoin(t *testing.T) {
 	x := enginetest.NewTeam(t, moderation.Feature)
-	users := map[string]*core.Identity{}
+	users := map[string]*engine.Identity{}
 	for name := range strings.FieldsSeq("left banned lapsed guest newcomer") {
 		users[name] = x.AddUser(name)
 	}
-	design := feature.Call{Who: x.Root, Admin: true, Object: core.DerivedID("group", "design")}
+	design := feature.Call{Who: x.Root, Admin: true, Object: engine.DerivedID("group", "design")}
 	x.Do(enginetest.As(x.Ann), "banFromRoom", `{"user":"banned"}`)
 	x.Do(design, "adminSetGroup", `{"name":"design","add":["ann","cyd","left","banned","lapsed","guest"]}`)
 	x.Do(design, "adminAttachGroup", "")
 	x.Do(enginetest.As(users["left"]), "leaveRoom", "")
-	backup := enginetest.Open(t, core.Config{})
+	backup := enginetest.Open(t, engine.Config{})
 	backup.Learn(x.Node)
 
 	x.Do(design, "adminDetachGroup", "")
@@ -47,15 +47,15 @@ func TestPlanNamesThoseWhoJoin(t *testing.T) {
 		t.Errorf("the plan is %+v", plan)
 	}
 
-	var events []*core.Event
-	c, types := roomcopy.Copy{Room: x.Tea, Name: "tea", Origin: 7, Now: time.Now}, slices.Concat(core.OwnRecords, groups.Feature.Records)
-	x.Must(c.EventsWith(t.Context(), backup.Storage, types, roomcopy.Options{Without: plan.Lapsed}, func(e *core.Event) error {
+	var events []*engine.Event
+	c, types := roomcopy.Copy{Room: x.Tea, Name: "tea", Origin: 7, Now: time.Now}, slices.Concat(engine.OwnRecords, groups.Feature.Records)
+	x.Must(c.EventsWith(t.Context(), backup.Storage, types, roomcopy.Options{Without: plan.Lapsed}, func(e *engine.Event) error {
 		events = append(events, e)
 		return nil
 	}))
 	x.Succeeds(x.Apply(t.Context(), events))
 	for _, want := range []string{"ann bob cyd", "ann bob cyd newcomer"} { // before and after reconciling
-		members, err := x.Store().Members(events[0].Room, core.ID{}, core.MaxPage)
+		members, err := x.Store().Members(events[0].Room, engine.ID{}, engine.MaxPage)
 		var names []string
 		for _, m := range members {
 			names = append(names, m.Username)

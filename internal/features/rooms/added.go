@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -25,40 +25,40 @@ const (
 )
 
 // addedRooms belong to the user who was added, by room.
-var addedRooms = core.RecordType[addedRoom]{
+var addedRooms = engine.RecordType[addedRoom]{
 	Name: "user.added", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, NoCopy: true,
 	Refs: lifecycle.Refs{"by": lifecycle.WeakUser, "marker": lifecycle.Marker},
 }
 
 type addedRoom struct {
-	By     core.ID   `json:"by"`
-	At     core.Time `json:"at"`
-	Marker core.ID   `json:"marker,omitzero"` // at which the user started
+	By     engine.ID   `json:"by"`
+	At     engine.Time `json:"at"`
+	Marker engine.ID   `json:"marker,omitzero"` // at which the user started
 }
 
 // addition is a user whom a member is about to add to a room. The zero value has no limit.
 type addition struct {
-	user, by core.ID
+	user, by engine.ID
 	name     string   // of user
 	ended    []string // keys of addedRooms that no longer count
 }
 
 // mayBeAdded checks that one user may add another to a room. members is the size of a direct room, and
 // zero for other rooms.
-func mayBeAdded(e *core.Engine, user, by core.ID, members int) (a addition, err error) {
+func mayBeAdded(e *engine.Engine, user, by engine.ID, members int) (a addition, err error) {
 	direct := members > 0
 	if err := MayJoin(e, user, direct); err != nil || user == by || by.IsZero() {
 		return a, err
 	}
-	if trusted, err := e.Trusted(&core.Identity{User: by}, core.RoleNone); err != nil || trusted {
+	if trusted, err := e.Trusted(&engine.Identity{User: by}, engine.RoleNone); err != nil || trusted {
 		return a, err
 	}
 	if err := admitRoom(e, roomsOf{User: user, Direct: direct, Added: true}); err != nil || members == 2 {
 		return a, err
 	}
 	u, err1 := e.Store().User(user)
-	list, err2 := addedRooms.List(e.Store(), core.OfUser(user))
-	if err := core.FirstError(err1, err2); err != nil {
+	list, err2 := addedRooms.List(e.Store(), engine.OfUser(user))
+	if err := engine.FirstError(err1, err2); err != nil {
 		return a, err
 	}
 	if a = (addition{user: user, by: by, name: u.Username}); a.check(list) == nil {
@@ -77,19 +77,19 @@ func mayBeAdded(e *core.Engine, user, by core.ID, members int) (a addition, err 
 }
 
 // stillAdded reports whether a room counts towards the limits.
-func stillAdded(e *core.Engine, user core.ID, r core.Record[addedRoom]) (bool, error) {
-	room, _ := core.ParseID(r.Key)
+func stillAdded(e *engine.Engine, user engine.ID, r engine.Record[addedRoom]) (bool, error) {
+	room, _ := engine.ParseID(r.Key)
 	_, err := e.Store().Room(room)
-	if _, banned := e.Bans().OfUser(r.Value.By); banned || errors.Is(err, core.ErrNotFound) || e.Now().Sub(r.Value.At.Std()) >= addedLife {
+	if _, banned := e.Bans().OfUser(r.Value.By); banned || errors.Is(err, engine.ErrNotFound) || e.Now().Sub(r.Value.At.Std()) >= addedLife {
 		return false, nil
 	}
 	role, err1 := e.Store().Role(room, user)
 	marker, err2 := e.Store().Marker(room, user)
-	return role != core.RoleNone && marker.Compare(r.Value.Marker) <= 0, core.FirstError(err, err1, err2)
+	return role != engine.RoleNone && marker.Compare(r.Value.Marker) <= 0, engine.FirstError(err, err1, err2)
 }
 
 // check applies the limits to the user's records.
-func (a addition) check(list []core.Record[addedRoom]) error {
+func (a addition) check(list []engine.Record[addedRoom]) error {
 	own, all := 0, 0
 	for _, r := range list {
 		if slices.Contains(a.ended, r.Key) {
@@ -101,29 +101,29 @@ func (a addition) check(list []core.Record[addedRoom]) error {
 	}
 	switch {
 	case own >= maxAddedByOne:
-		return &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("you have added %s to %d rooms that they have not read yet, which is the limit: wait, or ask an administrator to add them", a.name, own)}
+		return &engine.Error{Code: engine.CodeForbidden, Message: fmt.Sprintf("you have added %s to %d rooms that they have not read yet, which is the limit: wait, or ask an administrator to add them", a.name, own)}
 	case all >= maxAddedByAll:
-		return &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("%s has been added to too many rooms that they have not read yet: wait, or ask an administrator to add them", a.name)}
+		return &engine.Error{Code: engine.CodeForbidden, Message: fmt.Sprintf("%s has been added to too many rooms that they have not read yet: wait, or ask an administrator to add them", a.name)}
 	}
 	return nil
 }
 
 // admit repeats the check in the committer, where concurrent requests see each other.
-func (a addition) admit(b *core.Batch) error {
+func (a addition) admit(b *engine.Batch) error {
 	if a.user.IsZero() {
 		return nil
 	}
-	list, err := addedRooms.List(b.Tx, core.OfUser(a.user))
-	return core.FirstError(err, a.check(list))
+	list, err := addedRooms.List(b.Tx, engine.OfUser(a.user))
+	return engine.FirstError(err, a.check(list))
 }
 
 // store records that the user was added to a room.
-func (a addition) store(b *core.Batch, room core.ID) error {
+func (a addition) store(b *engine.Batch, room engine.ID) error {
 	if a.user.IsZero() {
 		return nil
 	}
 	for _, key := range a.ended {
-		if err := addedRooms.RemoveIn(b, core.OfUser(a.user), key); err != nil {
+		if err := addedRooms.RemoveIn(b, engine.OfUser(a.user), key); err != nil {
 			return err
 		}
 	}
@@ -131,5 +131,5 @@ func (a addition) store(b *core.Batch, room core.ID) error {
 	if err != nil {
 		return err
 	}
-	return addedRooms.SetIn(b, core.OfUser(a.user), room.String(), addedRoom{a.by, b.Stamp().Time(), last})
+	return addedRooms.SetIn(b, engine.OfUser(a.user), room.String(), addedRoom{a.by, b.Stamp().Time(), last})
 }

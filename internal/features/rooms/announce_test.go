@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -14,40 +14,40 @@ import (
 
 func TestAddedLine(t *testing.T) {
 	t.Parallel()
-	n, ctx := enginetest.Open(t, core.Config{}), t.Context()
+	n, ctx := enginetest.Open(t, engine.Config{}), t.Context()
 	ada, bob, fay := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("channel") // in a message, this name mentions all
 	room := n.AddRoom("coffee", ada, bob)
 	for range 2 {
 		call := &feature.Call{Engine: n.Engine, Who: ada, Room: room, Query: url.Values{"announce": {"true"}}}
-		if _, err := rooms.Announcing(ctx, call, fay.User, func() (core.Receipt, error) {
-			return rooms.SetMember(ctx, n.Engine, ada, room, fay.User, core.RoleMember)
+		if _, err := rooms.Announcing(ctx, call, fay.User, func() (engine.Receipt, error) {
+			return rooms.SetMember(ctx, n.Engine, ada, room, fay.User, engine.RoleMember)
 		}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	page, err := n.History(bob, room, core.Range{Limit: 10})
+	page, err := n.History(bob, room, engine.Range{Limit: 10})
 	if err != nil || len(page.Items) != 1 {
 		t.Fatalf("want one line: %+v, %v", page, err)
 	}
 	line := page.Items[0]
-	if line.Event != "added" || line.User != ada.User || line.Body != "Added @channel to this room." || !slices.Equal(line.Mentions, []core.ID{fay.User}) {
+	if line.Event != "added" || line.User != ada.User || line.Body != "Added @channel to this room." || !slices.Equal(line.Mentions, []engine.ID{fay.User}) {
 		t.Errorf("the line is %+v", line)
 	}
 
-	for who, want := range map[*core.Identity]int{bob: 0, fay: 1} {
+	for who, want := range map[*engine.Identity]int{bob: 0, fay: 1} {
 		cached, err1 := n.Room(who, room)
-		scanned, err2 := n.Engine.Store().UnreadAfter(room, who.User, core.ID{})
+		scanned, err2 := n.Engine.Store().UnreadAfter(room, who.User, engine.ID{})
 		concern, err3 := n.ConcernOf(who.User, cached.Room, &line)
-		if err := core.FirstError(err1, err2, err3); err != nil || cached.Unread != want || scanned.Messages != want || concern.Unread != (want == 1) {
+		if err := engine.FirstError(err1, err2, err3); err != nil || cached.Unread != want || scanned.Messages != want || concern.Unread != (want == 1) {
 			t.Errorf("want %d unread: %+v, %+v, %+v, %v", want, cached, scanned, concern, err)
 		}
 	}
 
 	for body, data := range map[string]string{line.Body: ` {"klatch": {"event": "added"}}`, eventline.ArrivalBody: eventline.ArrivalData} {
-		if _, _, err := n.Post(ctx, bob, core.NewMessage{Room: room, Body: body, Data: data}); err == nil {
+		if _, _, err := n.Post(ctx, bob, engine.NewMessage{Room: room, Body: body, Data: data}); err == nil {
 			t.Errorf("a member has posted the line %q", body)
 		}
-		m, _, err := n.ChangeMessage(ctx, bob, room, n.AddPost(bob, room, body).ID, core.MessageChange{Data: core.AppData(data)})
+		m, _, err := n.ChangeMessage(ctx, bob, room, n.AddPost(bob, room, body).ID, engine.MessageChange{Data: engine.AppData(data)})
 		if err != nil || m.Event != "" {
 			t.Errorf("after a change of its data: %+v, %v", m, err)
 		}
@@ -60,11 +60,11 @@ func TestAddedLine(t *testing.T) {
 // More lines than a count looks at do not hide the message that follows them.
 func TestMessageAfterManyLines(t *testing.T) {
 	t.Parallel()
-	n := enginetest.Open(t, core.Config{})
+	n := enginetest.Open(t, engine.Config{})
 	ada, bob := n.AddUser("ada"), n.AddUser("bob")
 	room := n.AddRoom("coffee", ada, bob)
 	for range 410 {
-		if _, _, err := n.Post(eventline.Permit(t.Context()), ada, core.NewMessage{Room: room, Body: eventline.ArrivalBody, Data: eventline.ArrivalData}); err != nil {
+		if _, _, err := n.Post(eventline.Permit(t.Context()), ada, engine.NewMessage{Room: room, Body: eventline.ArrivalBody, Data: eventline.ArrivalData}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
@@ -18,16 +18,16 @@ const (
 
 // UpdateRoom changes a room's name, topic, data or privacy. Only owners may make a private room
 // public: everybody can then read its whole past.
-func UpdateRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, c core.RoomChange) (core.RoomView, core.Receipt, error) {
-	r, role, err := e.Enter(who, room, core.ActRename)
-	if err == nil && role < core.RoleModerator { // an administrator
-		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "change_room"})
+func UpdateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID, c engine.RoomChange) (engine.RoomView, engine.Receipt, error) {
+	r, role, err := e.Enter(who, room, engine.ActRename)
+	if err == nil && role < engine.RoleModerator { // an administrator
+		ctx = engine.Auditing(ctx, who, engine.AuditEntry{Action: "change_room"})
 	}
-	if c == (core.RoomChange{Topic: c.Topic}) {
+	if c == (engine.RoomChange{Topic: c.Topic}) {
 		err = OrAsMember(e, who, room, err)
 	}
 	if err == nil && r.Private && c.Private != nil && !*c.Private {
-		if _, _, err = e.Enter(who, room, core.ActOpen); errors.Is(err, core.ErrForbidden) {
+		if _, _, err = e.Enter(who, room, engine.ActOpen); errors.Is(err, engine.ErrForbidden) {
 			err = ErrOpening
 		}
 	}
@@ -38,65 +38,65 @@ func UpdateRoom(ctx context.Context, e *core.Engine, who *core.Identity, room co
 		err = e.ChargeRoom(who, r, c)
 	}
 	if err != nil {
-		return core.RoomView{}, core.Receipt{}, err
+		return engine.RoomView{}, engine.Receipt{}, err
 	}
-	if c == (core.RoomChange{}) {
+	if c == (engine.RoomChange{}) {
 		receipt, err := e.Settled(ctx)
 		return Viewed(e, who, room, receipt, err)
 	}
-	receipt, err := e.Write(ctx, func(b *core.Batch) error { return ChangeRoom(e, b, who.User, r, c) })
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error { return ChangeRoom(e, b, who.User, r, c) })
 	return Viewed(e, who, room, receipt, err)
 }
 
 // CheckedChange returns a change with its values as they are stored, or why they cannot be.
-func CheckedChange(c core.RoomChange) (_ core.RoomChange, err error) {
+func CheckedChange(c engine.RoomChange) (_ engine.RoomChange, err error) {
 	if c.Name != nil {
-		name := core.NormalName(*c.Name)
-		c.Name, err = &name, core.CheckName("name", name)
+		name := engine.NormalName(*c.Name)
+		c.Name, err = &name, engine.CheckName("name", name)
 	}
 	if err == nil && c.Title != nil {
 		title := strings.TrimSpace(*c.Title)
 		c.Title, err = &title, checkTitle(title)
 	}
 	if err == nil && c.Topic != nil {
-		err = core.CheckText("topic", *c.Topic, 0, maxTopic)
+		err = engine.CheckText("topic", *c.Topic, 0, maxTopic)
 	}
 	if err == nil && c.Data != "" {
 		var data string
-		data, err = core.CompactData(string(c.Data))
-		c.Data = core.AppData(cmp.Or(data, "null"))
+		data, err = engine.CompactData(string(c.Data))
+		c.Data = engine.AppData(cmp.Or(data, "null"))
 	}
 	return c, err
 }
 
 // ErrOpening refuses to make a private room public.
-var ErrOpening = &core.Error{Code: core.CodeForbidden, Message: "only owners may make a private room public: everybody could read its whole history"}
+var ErrOpening = &engine.Error{Code: engine.CodeForbidden, Message: "only owners may make a private room public: everybody could read its whole history"}
 
 // DeleteRoom permanently deletes a room.
-func DeleteRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID) (core.Receipt, error) {
-	if _, _, err := e.Enter(who, room, core.ActDeleteRoom); err != nil {
-		return core.Receipt{}, err
+func DeleteRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID) (engine.Receipt, error) {
+	if _, _, err := e.Enter(who, room, engine.ActDeleteRoom); err != nil {
+		return engine.Receipt{}, err
 	}
-	return e.Write(core.Auditing(ctx, who, core.AuditEntry{Action: "delete_room", Room: room}), func(b *core.Batch) error {
+	return e.Write(engine.Auditing(ctx, who, engine.AuditEntry{Action: "delete_room", Room: room}), func(b *engine.Batch) error {
 		if err := feature.Withdraw(e, b, who.User, room); err != nil {
 			return err
 		}
-		return b.Append(&core.Event{Kind: core.KindRoomDeleted, Room: room, User: who.User, Payload: &core.RoomDeleted{By: who.User}})
+		return b.Append(&engine.Event{Kind: engine.KindRoomDeleted, Room: room, User: who.User, Payload: &engine.RoomDeleted{By: who.User}})
 	})
 }
 
 func checkTitle(s string) error {
-	if s != "" && !core.IsVisible(s) {
-		return core.InvalidField("title", "malformed", "title must contain a visible character")
+	if s != "" && !engine.IsVisible(s) {
+		return engine.InvalidField("title", "malformed", "title must contain a visible character")
 	}
-	return core.CheckText("title", s, 0, maxTitle)
+	return engine.CheckText("title", s, 0, maxTitle)
 }
 
-var errTitleTaken = &core.Error{Code: core.CodeConflict, Message: "a room with this title already exists", Fields: []core.FieldError{{Field: "title", Code: "taken"}}}
+var errTitleTaken = &engine.Error{Code: engine.CodeConflict, Message: "a room with this title already exists", Fields: []engine.FieldError{{Field: "title", Code: "taken"}}}
 
 // ChangeRoom applies a change whose values have been checked.
-func ChangeRoom(e *core.Engine, b *core.Batch, user core.ID, r core.Room, c core.RoomChange) error {
-	derived, follows, err := core.DerivedNames.GetOf(b.Tx, r.ID, "")
+func ChangeRoom(e *engine.Engine, b *engine.Batch, user engine.ID, r engine.Room, c engine.RoomChange) error {
+	derived, follows, err := engine.DerivedNames.GetOf(b.Tx, r.ID, "")
 	if err != nil {
 		return err
 	}
@@ -122,21 +122,21 @@ func ChangeRoom(e *core.Engine, b *core.Batch, user core.ID, r core.Room, c core
 			return err
 		}
 	}
-	if p := (core.RoomUpdated{Name: c.Name, Topic: c.Topic, Private: c.Private, By: user}); p != (core.RoomUpdated{By: user}) {
-		if err := b.Append(&core.Event{Kind: core.KindRoomUpdated, Room: r.ID, User: user, Payload: &p}); err != nil {
+	if p := (engine.RoomUpdated{Name: c.Name, Topic: c.Topic, Private: c.Private, By: user}); p != (engine.RoomUpdated{By: user}) {
+		if err := b.Append(&engine.Event{Kind: engine.KindRoomUpdated, Room: r.ID, User: user, Payload: &p}); err != nil {
 			return err
 		}
 	}
 	if c.Name != nil && follows {
-		err = core.DerivedNames.SetIn(b, core.OfRoom(r.ID), "", name)
+		err = engine.DerivedNames.SetIn(b, engine.OfRoom(r.ID), "", name)
 	} else if c.Name != nil {
-		err = core.DerivedNames.RemoveIn(b, core.OfRoom(r.ID), "")
+		err = engine.DerivedNames.RemoveIn(b, engine.OfRoom(r.ID), "")
 	}
 	if err == nil && c.Name != nil && r.Private {
 		err = b.NamedPrivate(r.ID, user, name)
 	}
 	if err == nil && c.Data != "" && c.Data != cmp.Or(r.Data, "null") {
-		err = b.SetData(r.ID, core.ID{}, string(c.Data))
+		err = b.SetData(r.ID, engine.ID{}, string(c.Data))
 	}
 	if err != nil || c.Title == nil || *c.Title == r.Title {
 		return err
@@ -148,6 +148,6 @@ func ChangeRoom(e *core.Engine, b *core.Batch, user core.ID, r core.Room, c core
 }
 
 // setTitle sets the title of a room.
-func setTitle(b *core.Batch, room, user core.ID, title string) error {
-	return b.Append(&core.Event{Kind: core.KindRoomDetails, Room: room, User: user, Payload: &core.RoomDetails{Title: &title, By: user}})
+func setTitle(b *engine.Batch, room, user engine.ID, title string) error {
+	return b.Append(&engine.Event{Kind: engine.KindRoomDetails, Room: room, User: user, Payload: &engine.RoomDetails{Title: &title, By: user}})
 }

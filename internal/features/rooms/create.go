@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
@@ -19,17 +19,17 @@ type NewRoom struct {
 	// a room, that room is returned.
 	Key string
 
-	Data core.AppData
+	Data engine.AppData
 }
 
 // CreateRoom creates a room; the caller becomes its owner.
-func CreateRoom(ctx context.Context, e *core.Engine, who *core.Identity, n NewRoom) (core.RoomView, core.Receipt, error) {
+func CreateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewRoom) (engine.RoomView, engine.Receipt, error) {
 	if err := e.MayCreateRoom(who); err != nil {
-		return core.RoomView{}, core.Receipt{}, err
+		return engine.RoomView{}, engine.Receipt{}, err
 	}
 	if n.Key != "" {
 		if err := e.Administers(who); err != nil {
-			return core.RoomView{}, core.Receipt{}, err
+			return engine.RoomView{}, engine.Receipt{}, err
 		}
 	}
 	id, receipt, err := CreateFor(ctx, e, who, who.User, n)
@@ -37,26 +37,26 @@ func CreateRoom(ctx context.Context, e *core.Engine, who *core.Identity, n NewRo
 }
 
 // CreateFor creates a room for a caller who may do that. owner may be zero.
-func CreateFor(ctx context.Context, e *core.Engine, who *core.Identity, owner core.ID, n NewRoom, members ...FirstMember) (id core.ID, receipt core.Receipt, err error) {
-	n.Name, n.Title, n.Private = core.NormalName(n.Name), strings.TrimSpace(n.Title), n.Private || e.Config().AppMode
-	data, err := core.CompactData(string(n.Data))
-	n.Data, err = core.AppData(data), core.FirstError(checkTitle(n.Title), core.CheckText("topic", n.Topic, 0, maxTopic), err)
+func CreateFor(ctx context.Context, e *engine.Engine, who *engine.Identity, owner engine.ID, n NewRoom, members ...FirstMember) (id engine.ID, receipt engine.Receipt, err error) {
+	n.Name, n.Title, n.Private = engine.NormalName(n.Name), strings.TrimSpace(n.Title), n.Private || e.Config().AppMode
+	data, err := engine.CompactData(string(n.Data))
+	n.Data, err = engine.AppData(data), engine.FirstError(checkTitle(n.Title), engine.CheckText("topic", n.Topic, 0, maxTopic), err)
 	if err == nil && n.Key != "" {
-		if err = core.CheckKey(n.Key); strings.HasPrefix(n.Key, core.KeyPrefix) {
-			err = core.InvalidField("key", "malformed", `write the key without "key:", which only references to the room need`)
+		if err = engine.CheckKey(n.Key); strings.HasPrefix(n.Key, engine.KeyPrefix) {
+			err = engine.InvalidField("key", "malformed", `write the key without "key:", which only references to the room need`)
 		}
 	}
 	if err == nil && (n.Name != "" || n.Title == "" && n.Key == "") {
-		err = core.CheckName("name", n.Name)
+		err = engine.CheckName("name", n.Name)
 	}
 	if err == nil && !owner.IsZero() {
 		err = MayJoin(e, owner, false)
 	}
 	if err != nil {
-		return core.ID{}, core.Receipt{}, err
+		return engine.ID{}, engine.Receipt{}, err
 	}
-	var made core.ID // the committer may still write it after a timeout
-	receipt, err = e.Write(ctx, func(b *core.Batch) (err error) {
+	var made engine.ID // the committer may still write it after a timeout
+	receipt, err = e.Write(ctx, func(b *engine.Batch) (err error) {
 		repeated := false // it must not bring back a member who was removed since
 		if n.Key == "" {
 			made, err = createNamed(e, b, who.User, owner, n)
@@ -69,16 +69,16 @@ func CreateFor(ctx context.Context, e *core.Engine, who *core.Identity, owner co
 		return err
 	})
 	if err != nil {
-		return core.ID{}, core.Receipt{}, err
+		return engine.ID{}, engine.Receipt{}, err
 	}
 	return made, receipt, nil
 }
 
 // createNamed creates a room without a key.
-func createNamed(e *core.Engine, b *core.Batch, by, owner core.ID, n NewRoom) (core.ID, error) {
+func createNamed(e *engine.Engine, b *engine.Batch, by, owner engine.ID, n NewRoom) (engine.ID, error) {
 	first, err := accounts.UntouchedFirst(b, owner, n.Name)
 	if err != nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	if !first.IsZero() {
 		return first, takeFirst(b, first, owner, n)
@@ -89,28 +89,28 @@ func createNamed(e *core.Engine, b *core.Batch, by, owner core.ID, n NewRoom) (c
 	case n.Name != "":
 		err = nameAvailable(e, b.Tx, owner, n.Name, id)
 	case e.Config().AppMode: // a title may be a customer's text, and must not become another room's claim
-		n.Name = core.AnonymousName(id)
+		n.Name = engine.AnonymousName(id)
 	default:
 		n.Name, err = freeNameFor(b.Tx, owner, n.Title, id)
 		derived = true
 	}
 	if err == nil {
-		err = appendRoom(b, &core.Event{Stamp: s, Room: id, User: by}, owner, n)
+		err = appendRoom(b, &engine.Event{Stamp: s, Room: id, User: by}, owner, n)
 	}
 	if err == nil && derived {
-		err = core.DerivedNames.SetIn(b, core.OfRoom(id), "", n.Name)
+		err = engine.DerivedNames.SetIn(b, engine.OfRoom(id), "", n.Name)
 	}
 	return id, err
 }
 
 // takeFirst makes the first administrator's room what the owner wanted to create.
-func takeFirst(b *core.Batch, room, owner core.ID, n NewRoom) error {
-	err := b.Append(&core.Event{Kind: core.KindRoomUpdated, Room: room, User: owner, Payload: &core.RoomUpdated{Topic: &n.Topic, Private: &n.Private, By: owner}})
+func takeFirst(b *engine.Batch, room, owner engine.ID, n NewRoom) error {
+	err := b.Append(&engine.Event{Kind: engine.KindRoomUpdated, Room: room, User: owner, Payload: &engine.RoomUpdated{Topic: &n.Topic, Private: &n.Private, By: owner}})
 	if err == nil {
-		err = core.DerivedNames.RemoveIn(b, core.OfRoom(room), "")
+		err = engine.DerivedNames.RemoveIn(b, engine.OfRoom(room), "")
 	}
 	if err == nil && n.Data != "" {
-		err = b.SetData(room, core.ID{}, string(n.Data))
+		err = b.SetData(room, engine.ID{}, string(n.Data))
 	}
 	if err != nil || n.Title == "" {
 		return err
@@ -119,18 +119,18 @@ func takeFirst(b *core.Batch, room, owner core.ID, n NewRoom) error {
 }
 
 // appendRoom completes and appends the event that creates a room, and its title and data.
-func appendRoom(b *core.Batch, ev *core.Event, owner core.ID, n NewRoom) error {
-	p := &core.RoomCreated{Name: n.Name, Topic: n.Topic, Private: n.Private}
+func appendRoom(b *engine.Batch, ev *engine.Event, owner engine.ID, n NewRoom) error {
+	p := &engine.RoomCreated{Name: n.Name, Topic: n.Topic, Private: n.Private}
 	if !owner.IsZero() {
-		p.Members = []core.MemberRole{{User: owner, Role: core.RoleOwner}}
+		p.Members = []engine.MemberRole{{User: owner, Role: engine.RoleOwner}}
 	}
-	ev.Kind, ev.Payload = core.KindRoomCreated, p
+	ev.Kind, ev.Payload = engine.KindRoomCreated, p
 	err := b.Append(ev)
 	if err == nil && n.Private {
 		err = b.NamedPrivate(ev.Room, ev.User, n.Name)
 	}
 	if err == nil && n.Data != "" {
-		err = b.SetData(ev.Room, core.ID{}, string(n.Data))
+		err = b.SetData(ev.Room, engine.ID{}, string(n.Data))
 	}
 	if err != nil || n.Title == "" || n.Title == n.Name {
 		return err
@@ -143,18 +143,18 @@ const namesTried = 20
 
 // freeNameFor returns a free name for a title. If the name belongs to a room of another title, it
 // gets a number. It returns a conflict if the user sees a room with the same title.
-func freeNameFor(r core.State, user core.ID, title string, room core.ID) (string, error) {
-	first := core.NameFor(title)
+func freeNameFor(r engine.State, user engine.ID, title string, room engine.ID) (string, error) {
+	first := engine.NameFor(title)
 	name := first
 	for n := 2; ; n++ {
 		taken, err := roomWithName(r, user, name, room)
 		switch {
 		case err != nil || taken == nil:
 			return name, err
-		case strings.EqualFold(taken.Title, title) || taken.Title == "" && taken.Name == core.NormalName(title):
+		case strings.EqualFold(taken.Title, title) || taken.Title == "" && taken.Name == engine.NormalName(title):
 			return "", errTitleTaken
 		case n > namesTried:
-			sum := core.DerivedID("name", room.String())
+			sum := engine.DerivedID("name", room.String())
 			return fmt.Sprintf("%s-%x", first, sum[:4]), nil
 		}
 		name = fmt.Sprintf("%s-%d", first, n)

@@ -5,27 +5,27 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // DirectRoom returns the only direct room whose members are exactly the caller and these
 // users. It creates the room if there is none.
-func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users []core.ID) (core.RoomView, core.Receipt, error) {
-	all := append([]core.ID{who.User}, users...)
-	slices.SortFunc(all, core.ID.Compare)
+func DirectRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, users []engine.ID) (engine.RoomView, engine.Receipt, error) {
+	all := append([]engine.ID{who.User}, users...)
+	slices.SortFunc(all, engine.ID.Compare)
 	all = slices.Compact(all)
-	if len(all) < 2 || len(all) > core.MaxDirect {
-		return core.RoomView{}, core.Receipt{}, core.InvalidField("users", "malformed", fmt.Sprintf("specify 1 to %d other users", core.MaxDirect-1))
+	if len(all) < 2 || len(all) > engine.MaxDirect {
+		return engine.RoomView{}, engine.Receipt{}, engine.InvalidField("users", "malformed", fmt.Sprintf("specify 1 to %d other users", engine.MaxDirect-1))
 	}
 	if err := mayOpenDirect(e, who, all); err != nil {
-		return core.RoomView{}, core.Receipt{}, err
+		return engine.RoomView{}, engine.Receipt{}, err
 	}
-	members := make([]core.MemberRole, len(all))
+	members := make([]engine.MemberRole, len(all))
 	for i, u := range all {
 		if err := CheckUser(e, u); err != nil {
-			return core.RoomView{}, core.Receipt{}, err
+			return engine.RoomView{}, engine.Receipt{}, err
 		}
-		members[i] = core.MemberRole{User: u, Role: core.RoleMember}
+		members[i] = engine.MemberRole{User: u, Role: engine.RoleMember}
 	}
 	id := IDOfDirectRoom(all)
 	exists, err := e.Store().RoomExists(id)
@@ -36,16 +36,16 @@ func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users [
 		}
 	}
 	if err != nil {
-		return core.RoomView{}, core.Receipt{}, err
+		return engine.RoomView{}, engine.Receipt{}, err
 	}
 	if exists { // a caller who has left it comes back, and nobody else does
 		if _, err := e.Store().Room(id); err != nil {
-			return core.RoomView{}, core.Receipt{}, err
+			return engine.RoomView{}, engine.Receipt{}, err
 		}
-		receipt, err := WriteRole(ctx, e, who, id, who.User, core.RoleMember)
+		receipt, err := WriteRole(ctx, e, who, id, who.User, engine.RoleMember)
 		return Viewed(e, who, id, receipt, err)
 	}
-	receipt, err := e.Write(ctx, func(b *core.Batch) error {
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error {
 		if exists, err := b.Tx.RoomExists(id); err != nil || exists {
 			return err
 		}
@@ -54,7 +54,7 @@ func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users [
 				return err
 			}
 		}
-		err := b.Append(&core.Event{Kind: core.KindRoomCreated, Room: id, User: who.User, Payload: &core.RoomCreated{Private: true, Direct: true, Members: members}})
+		err := b.Append(&engine.Event{Kind: engine.KindRoomCreated, Room: id, User: who.User, Payload: &engine.RoomCreated{Private: true, Direct: true, Members: members}})
 		for i := 0; err == nil && i < len(added); i++ {
 			err = added[i].store(b, id)
 		}
@@ -65,15 +65,15 @@ func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users [
 
 // DirectRoomID returns the ID that the direct room of some different users has or would have. ok is false
 // if they are too few or too many for one.
-func DirectRoomID(users []core.ID) (id core.ID, ok bool) {
-	return IDOfDirectRoom(slices.SortedFunc(slices.Values(users), core.ID.Compare)), len(users) >= 2 && len(users) <= core.MaxDirect
+func DirectRoomID(users []engine.ID) (id engine.ID, ok bool) {
+	return IDOfDirectRoom(slices.SortedFunc(slices.Values(users), engine.ID.Compare)), len(users) >= 2 && len(users) <= engine.MaxDirect
 }
 
 // IDOfDirectRoom returns the ID of the direct room of some users, who are in order.
-func IDOfDirectRoom(users []core.ID) core.ID {
-	key := make([]byte, 0, len(users)*len(core.ID{}))
+func IDOfDirectRoom(users []engine.ID) engine.ID {
+	key := make([]byte, 0, len(users)*len(engine.ID{}))
 	for _, u := range users {
 		key = append(key, u[:]...)
 	}
-	return core.DerivedID("direct", string(key))
+	return engine.DerivedID("direct", string(key))
 }

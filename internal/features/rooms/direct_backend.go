@@ -4,32 +4,32 @@ import (
 	"context"
 	"errors"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 )
 
 var (
 	errNoPair        = feature.Invalid("users", "malformed", "specify two different users")
-	errDirectDeleted = &core.Error{Code: core.CodeConflict, Message: "the direct room of these users is deleted, which is permanent: create a room with a key instead"}
+	errDirectDeleted = &engine.Error{Code: engine.CodeConflict, Message: "the direct room of these users is deleted, which is permanent: create a room with a key instead"}
 )
 
 // Introduce returns the direct room of two users for an administrator, and creates it and the accounts of
 // subjects if they do not exist. It acts for the first user as DirectRoom would: the second can block them, and
 // only the first comes back to a room that they have left. In app mode the two then need no other room.
-func Introduce(ctx context.Context, e *core.Engine, who *core.Identity, refs []string) (core.ID, core.Receipt, error) {
+func Introduce(ctx context.Context, e *engine.Engine, who *engine.Identity, refs []string) (engine.ID, engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
-		return core.ID{}, core.Receipt{}, err
+		return engine.ID{}, engine.Receipt{}, err
 	}
 	pair, err := findPair(e, refs)
 	if err != nil {
-		return core.ID{}, core.Receipt{}, err
+		return engine.ID{}, engine.Receipt{}, err
 	}
-	room, _ := DirectRoomID([]core.ID{pair[0].id, pair[1].id})
+	room, _ := DirectRoomID([]engine.ID{pair[0].id, pair[1].id})
 	if err := mayIntroduce(e, room, pair); err != nil {
-		return core.ID{}, core.Receipt{}, err
+		return engine.ID{}, engine.Receipt{}, err
 	}
-	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		exists, err := b.Tx.RoomExists(room)
 		if err != nil {
 			return err
@@ -42,19 +42,19 @@ func Introduce(ctx context.Context, e *core.Engine, who *core.Identity, refs []s
 		if err != nil {
 			return err
 		}
-		_, introduced, err := core.Introductions.Get(b.Tx, core.OfRoom(room), "")
+		_, introduced, err := engine.Introductions.Get(b.Tx, engine.OfRoom(room), "")
 		if err != nil || introduced {
 			return err
 		}
-		return core.Introductions.SetIn(b, core.OfRoom(room), "", true)
+		return engine.Introductions.SetIn(b, engine.OfRoom(room), "", true)
 	})
 	if err != nil {
-		return core.ID{}, core.Receipt{}, err
+		return engine.ID{}, engine.Receipt{}, err
 	}
 	return room, receipt, nil
 }
 
-func findPair(e *core.Engine, refs []string) ([]FirstMember, error) {
+func findPair(e *engine.Engine, refs []string) ([]FirstMember, error) {
 	if len(refs) != 2 {
 		return nil, errNoPair
 	}
@@ -73,7 +73,7 @@ func findPair(e *core.Engine, refs []string) ([]FirstMember, error) {
 }
 
 // mayIntroduce checks the blocks and limits that apply to a new room.
-func mayIntroduce(e *core.Engine, room core.ID, pair []FirstMember) error {
+func mayIntroduce(e *engine.Engine, room engine.ID, pair []FirstMember) error {
 	exists, err := e.Store().RoomExists(room)
 	if err != nil || exists {
 		return err
@@ -89,38 +89,38 @@ func mayIntroduce(e *core.Engine, room core.ID, pair []FirstMember) error {
 	return e.Accepts(pair[1].id, pair[0].id)
 }
 
-func createDirect(e *core.Engine, b *core.Batch, room core.ID, pair []FirstMember, by core.ID) error {
-	created := &core.RoomCreated{Private: true, Direct: true}
+func createDirect(e *engine.Engine, b *engine.Batch, room engine.ID, pair []FirstMember, by engine.ID) error {
+	created := &engine.RoomCreated{Private: true, Direct: true}
 	for _, m := range pair {
 		if _, err := m.ensureAccount(e, b); err != nil {
 			return err
 		}
-		created.Members = append(created.Members, core.MemberRole{User: m.id, Role: core.RoleMember})
+		created.Members = append(created.Members, engine.MemberRole{User: m.id, Role: engine.RoleMember})
 	}
-	return b.Append(&core.Event{Kind: core.KindRoomCreated, Room: room, User: by, Payload: created})
+	return b.Append(&engine.Event{Kind: engine.KindRoomCreated, Room: room, User: by, Payload: created})
 }
 
-func returnToDirect(b *core.Batch, room, user, by core.ID) error {
+func returnToDirect(b *engine.Batch, room, user, by engine.ID) error {
 	_, err := b.Tx.Room(room)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return errDirectDeleted
 	}
 	if err != nil {
 		return err
 	}
 	role, err := b.Tx.Role(room, user)
-	if err != nil || role != core.RoleNone {
+	if err != nil || role != engine.RoleNone {
 		return err
 	}
-	if err := core.RefuseBanned(b.Tx, room, user, ErrRoomBanned); err != nil {
+	if err := engine.RefuseBanned(b.Tx, room, user, ErrRoomBanned); err != nil {
 		return err
 	}
-	return groups.SetRole(b, room, user, core.RoleMember, by)
+	return groups.SetRole(b, room, user, engine.RoleMember, by)
 }
 
 // mayOpenDirect checks that the caller may open the direct room of some users, who are in order. A room that
 // the backend has opened needs no other permission, as long as the caller is in it.
-func mayOpenDirect(e *core.Engine, who *core.Identity, users []core.ID) error {
+func mayOpenDirect(e *engine.Engine, who *engine.Identity, users []engine.ID) error {
 	refusal := e.MayContact(who, users)
 	if refusal == nil {
 		return nil
@@ -134,7 +134,7 @@ func mayOpenDirect(e *core.Engine, who *core.Identity, users []core.ID) error {
 	if err != nil {
 		return err
 	}
-	if !introduced || role == core.RoleNone {
+	if !introduced || role == engine.RoleNone {
 		return refusal
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -16,14 +18,14 @@ func TestI9LeaveDirectRoom(t *testing.T) {
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	open := func(who, with *engine.Identity) engine.RoomView {
 		t.Helper()
-		r, _, err := n.DirectRoom(t.Context(), who, []engine.ID{with.User})
+		r, _, err := rooms.DirectRoom(t.Context(), n.Engine, who, []engine.ID{with.User})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return r
 	}
 	d := open(ann, bob)
-	if _, err := n.Leave(t.Context(), bob, d.ID); err != nil {
+	if _, err := rooms.Leave(t.Context(), n.Engine, bob, d.ID); err != nil {
 		t.Fatal(err)
 	}
 	open(ann, bob)
@@ -44,7 +46,7 @@ func TestI9PresenceOfStrangers(t *testing.T) {
 	room := n.AddRoom("general", ann, bob)
 	n.AddClient(ann)
 	for who, want := range map[*engine.Identity]engine.Status{bob: engine.Online, eve: ""} {
-		members, _, err := n.Members(who, room, engine.ID{}, 10)
+		members, _, err := rooms.Members(n.Engine, who, room, engine.ID{}, 10)
 		if err != nil || len(members) != 2 || members[0].Status != want {
 			t.Errorf("want %q: %+v, %v", want, members, err)
 		}
@@ -58,22 +60,22 @@ func TestI9Blocks(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	mine, other := n.AddRoom("mine", eve), n.AddRoom("other", ann)
-	d, _, err := n.DirectRoom(t.Context(), eve, []engine.ID{bob.User})
+	d, _, err := rooms.DirectRoom(t.Context(), n.Engine, eve, []engine.ID{bob.User})
 	if err != nil {
 		t.Fatal(err)
 	}
 	block := func(target engine.ID, on bool) {
 		t.Helper()
-		if _, err := n.Block(t.Context(), bob, target, on); err != nil {
+		if _, err := people.Block(t.Context(), n.Engine, bob, target, on); err != nil {
 			t.Fatal(err)
 		}
 	}
 	add := func(who *engine.Identity, room engine.ID) error {
-		_, err := n.SetMember(t.Context(), who, room, bob.User, engine.RoleMember)
+		_, err := rooms.SetMember(t.Context(), n.Engine, who, room, bob.User, engine.RoleMember)
 		return err
 	}
 	direct := func(users ...engine.ID) error {
-		_, _, err := n.DirectRoom(t.Context(), eve, users)
+		_, _, err := rooms.DirectRoom(t.Context(), n.Engine, eve, users)
 		return err
 	}
 	post := func(who *engine.Identity) error {
@@ -93,7 +95,7 @@ func TestI9Blocks(t *testing.T) {
 			t.Errorf("%s reached bob: %v", what, err)
 		}
 	}
-	users, rooms, err := n.BlockedBy(bob)
+	users, rooms, err := people.BlockedBy(n.Engine, bob)
 	if err != nil || len(users) != 1 || users[0].ID != eve.User || len(rooms) != 1 || rooms[0] != other {
 		t.Errorf("bob blocks %+v and %v, %v", users, rooms, err)
 	}

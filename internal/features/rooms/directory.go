@@ -1,10 +1,10 @@
 package rooms
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // PublicRooms lists the public rooms, each as the caller sees it.
-func PublicRooms(e *core.Engine, who *core.Identity, after string, limit int) (views []core.RoomView, next string, err error) {
-	if e.Restricted(who) || core.ScopeOf(who).HasRooms() {
+func PublicRooms(e *engine.Engine, who *engine.Identity, after string, limit int) (views []engine.RoomView, next string, err error) {
+	if e.Restricted(who) || engine.ScopeOf(who).HasRooms() {
 		return nil, "", nil
 	}
 	rooms, next, err := e.Store().PublicRooms(after, limit)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // These bound the rooms of one user, because Ready lists all of them in one frame (I6).
@@ -28,7 +28,7 @@ type roomAllowance struct {
 
 // roomsOf names the rooms of a user, or their direct rooms.
 type roomsOf struct {
-	User   core.ID
+	User   engine.ID
 	Direct bool
 	Added  bool // another member adds them, which leaves a fifth of the limit for rooms of their own choice
 }
@@ -37,8 +37,8 @@ type roomsOf struct {
 // forgotten, and are counted again when they join a room.
 const allowanceTable = 1 << 14
 
-func allowanceOf(e *core.Engine) *roomAllowance {
-	slot := core.Slot[roomAllowance](e)
+func allowanceOf(e *engine.Engine) *roomAllowance {
+	slot := engine.Slot[roomAllowance](e)
 	if slot.Load() == nil {
 		slot.CompareAndSwap(nil, &roomAllowance{})
 	}
@@ -66,12 +66,12 @@ func (a *roomAllowance) set(of roomsOf, left int) {
 }
 
 // MayJoin refuses a user who is in as many rooms as allowed.
-func MayJoin(e *core.Engine, user core.ID, direct bool) error {
+func MayJoin(e *engine.Engine, user engine.ID, direct bool) error {
 	return admitRoom(e, roomsOf{User: user, Direct: direct})
 }
 
 // admitRoom is MayJoin for any kind of membership.
-func admitRoom(e *core.Engine, of roomsOf) error {
+func admitRoom(e *engine.Engine, of roomsOf) error {
 	most, sort, limit := maxRoomsPerUser, "rooms", "which is the limit"
 	if of.Direct {
 		most, sort = maxDirectPerUser, "direct rooms"
@@ -84,7 +84,7 @@ func admitRoom(e *core.Engine, of roomsOf) error {
 		return nil
 	}
 	u, err := e.Store().User(of.User)
-	if core.IgnoreNotFound(err) != nil || u.Bot && !of.Added {
+	if engine.IgnoreNotFound(err) != nil || u.Bot && !of.Added {
 		return err
 	}
 	have, err := countRooms(e, of)
@@ -92,15 +92,15 @@ func admitRoom(e *core.Engine, of roomsOf) error {
 		return err
 	}
 	if have >= most {
-		return &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, %s", u.Username, have, sort, limit)}
+		return &engine.Error{Code: engine.CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, %s", u.Username, have, sort, limit)}
 	}
 	allowance.set(of, (most-have)/2)
 	return nil
 }
 
 // countRooms counts a user's rooms that are not archived.
-func countRooms(e *core.Engine, of roomsOf) (n int, err error) {
-	err = e.EachOpenRoomOf(context.Background(), of.User, func(m core.Membership) error {
+func countRooms(e *engine.Engine, of roomsOf) (n int, err error) {
+	err = e.EachOpenRoomOf(context.Background(), of.User, func(m engine.Membership) error {
 		if r, err := e.Store().Room(m.Room); err == nil && r.Direct == of.Direct {
 			n++
 		}

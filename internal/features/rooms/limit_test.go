@@ -6,6 +6,10 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -18,13 +22,13 @@ func TestRoomsOfOneUser(t *testing.T) {
 	t.Parallel()
 	const most = 5000
 	n := enginetest.OpenAPI(t, enginetest.PlainTokens)
-	rooms := enginetest.Numbered("room-", most)
-	bob, ann := n.Identify("bob"+rooms), n.Identify("ann open")
+	claims := enginetest.Numbered("room-", most)
+	bob, ann := n.Identify("bob"+claims), n.Identify("ann open")
 	open, err := n.FindRoom("open")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, _, err = n.Join(t.Context(), bob, open)
+	_, _, err = rooms.Join(t.Context(), n.Engine, bob, open)
 	if m := enginetest.Refusal(t, err, engine.CodeForbidden); !strings.Contains(m, "bob is in 5000 rooms") {
 		t.Errorf("the refusal says %q", m)
 	}
@@ -33,14 +37,14 @@ func TestRoomsOfOneUser(t *testing.T) {
 		if from == ann {
 			other = n.Identify("eve")
 		}
-		if _, _, err := n.DirectRoom(t.Context(), from, []engine.ID{other.User}); err != nil {
+		if _, _, err := rooms.DirectRoom(t.Context(), n.Engine, from, []engine.ID{other.User}); err != nil {
 			t.Errorf("a direct room: %v", err)
 		}
 	}
-	if _, _, err := n.DirectRoom(t.Context(), n.Identify("eve"), []engine.ID{bob.User}); err != nil {
+	if _, _, err := rooms.DirectRoom(t.Context(), n.Engine, n.Identify("eve"), []engine.ID{bob.User}); err != nil {
 		t.Errorf("a direct room with somebody in %d rooms: %v", most, err)
 	}
-	n.Identify("bob" + rooms + " open")
+	n.Identify("bob" + claims + " open")
 	if r, err := n.Room(bob, open); err != nil || r.Role != engine.RoleMember {
 		t.Errorf("after a token that names one room more: %+v, %v", r, err)
 	}
@@ -51,14 +55,14 @@ func TestRoomsOfOneUser(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ok(n.AddAccount(t.Context(), engine.TheOperator, engine.NewAccount{Subject: "robot", Bot: true}))
-	ok(n.Join(t.Context(), n.Identify("robot"+rooms), open))
+	ok(accounts.AddAccount(t.Context(), n.Engine, engine.TheOperator, accounts.NewAccount{Subject: "robot", Bot: true}))
+	ok(rooms.Join(t.Context(), n.Engine, n.Identify("robot"+claims), open))
 	for _, name := range []string{"room-0", "room-1"} {
 		room, err := n.FindRoom(name)
 		ok(err)
-		ok(n.ArchiveRoom(t.Context(), engine.TheOperator, room, true))
+		ok(roomadmin.ArchiveRoom(t.Context(), n.Engine, engine.TheOperator, room, true))
 	}
-	ok(n.CreateRoom(t.Context(), bob, engine.NewRoom{Name: "one-more"}))
+	ok(rooms.CreateRoom(t.Context(), n.Engine, bob, rooms.NewRoom{Name: "one-more"}))
 }
 
 // Members cannot fill the list of somebody's rooms.
@@ -66,12 +70,12 @@ func TestAddingOthersIsLimited(t *testing.T) {
 	t.Parallel()
 	const byOne, byAll = 50, 250
 	n := enginetest.OpenAPI(t, enginetest.PlainTokens)
-	bob, rooms := n.Identify("bob"), 0
+	bob, made := n.Identify("bob"), 0
 	add := func(who *engine.Identity) (engine.ID, error) {
-		rooms++
-		r, _, err := n.CreateRoom(t.Context(), who, engine.NewRoom{Name: fmt.Sprint("room-", rooms)})
+		made++
+		r, _, err := rooms.CreateRoom(t.Context(), n.Engine, who, rooms.NewRoom{Name: fmt.Sprint("room-", made)})
 		if err == nil {
-			_, err = n.SetMember(t.Context(), who, r.ID, bob.User, engine.RoleMember)
+			_, err = rooms.SetMember(t.Context(), n.Engine, who, r.ID, bob.User, engine.RoleMember)
 		}
 		return r.ID, err
 	}
@@ -95,30 +99,30 @@ func TestAddingOthersIsLimited(t *testing.T) {
 		must(nil, err)
 	}
 	refused("you have added bob to 50 rooms", mallory)
-	_, _, err := n.DirectRoom(t.Context(), mallory, []engine.ID{bob.User, n.Identify("eve").User})
+	_, _, err := rooms.DirectRoom(t.Context(), n.Engine, mallory, []engine.ID{bob.User, n.Identify("eve").User})
 	enginetest.Refusal(t, err, engine.CodeForbidden)
-	_, _, err = n.DirectRoom(t.Context(), mallory, []engine.ID{bob.User})
+	_, _, err = rooms.DirectRoom(t.Context(), n.Engine, mallory, []engine.ID{bob.User})
 	must(nil, err)
 
 	must(n.MarkRead(t.Context(), bob, added[0], n.AddPost(mallory, added[0], "welcome").ID))
-	must(n.Leave(t.Context(), bob, added[1]))
+	must(rooms.Leave(t.Context(), n.Engine, bob, added[1]))
 	n.AddPost(mallory, added[2], "unread")
 	must(add(mallory))
 	must(add(mallory))
 	refused("you have added bob", mallory)
 
 	for i := range byAll - byOne {
-		_, _, err := n.DirectRoom(t.Context(), n.Identify(fmt.Sprint("puppet-", i/byOne)), []engine.ID{bob.User, n.Identify(fmt.Sprint("third-", i%byOne)).User})
+		_, _, err := rooms.DirectRoom(t.Context(), n.Engine, n.Identify(fmt.Sprint("puppet-", i/byOne)), []engine.ID{bob.User, n.Identify(fmt.Sprint("third-", i%byOne)).User})
 		must(nil, err)
 	}
 	ann := n.Identify("ann")
 	refused("bob has been added to too many rooms", ann)
-	_, _, err = n.Join(t.Context(), bob, added[1])
+	_, _, err = rooms.Join(t.Context(), n.Engine, bob, added[1])
 	must(nil, err)
-	bot, _, err := n.AddAccount(t.Context(), engine.TheOperator, engine.NewAccount{Username: "dispatcher", Bot: true})
+	bot, _, err := accounts.AddAccount(t.Context(), n.Engine, engine.TheOperator, accounts.NewAccount{Username: "dispatcher", Bot: true})
 	must(nil, err)
 	must(add(&engine.Identity{User: bot.ID}))
-	must(n.Ban(t.Context(), engine.TheOperator, engine.Ban{User: mallory.User}))
+	must(bans.Ban(t.Context(), n.Engine, engine.TheOperator, engine.Ban{User: mallory.User}))
 	must(add(ann))
 }
 
@@ -130,10 +134,10 @@ func TestOthersLeaveRoomToJoin(t *testing.T) {
 	bob := n.Identify("bob" + enginetest.Numbered("room-", 4000))
 	ann := n.Identify("ann")
 	room := n.AddRoom("open", ann)
-	if _, err := n.SetMember(t.Context(), ann, room, bob.User, engine.RoleMember); !strings.Contains(enginetest.Refusal(t, err, engine.CodeForbidden), "other members cannot add") {
+	if _, err := rooms.SetMember(t.Context(), n.Engine, ann, room, bob.User, engine.RoleMember); !strings.Contains(enginetest.Refusal(t, err, engine.CodeForbidden), "other members cannot add") {
 		t.Error(err)
 	}
-	if _, _, err := n.Join(t.Context(), bob, room); err != nil {
+	if _, _, err := rooms.Join(t.Context(), n.Engine, bob, room); err != nil {
 		t.Error(err)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
@@ -15,13 +15,13 @@ import (
 
 // MemberList is a page of members.
 type MemberList struct {
-	Items  []core.Member     `json:"items"`
+	Items  []engine.Member   `json:"items"`
 	Next   *string           `json:"next" schema:"Cursor"`
 	People []profiles.Person `json:"people,omitzero"` // with details=true: those of the members who have a profile or are inactive
 
 	// If page is set, AppendJSON writes it with these statuses and groups in the place of Items.
 	page     *memberPage
-	statuses []core.Status
+	statuses []engine.Status
 	groups   []string
 }
 
@@ -46,15 +46,15 @@ func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberLi
 		return listSorted(c, details)
 	}
 	after, err3 := feature.IDField("after", c.After)
-	if err := core.FirstError(err1, err2, err3); err != nil {
+	if err := engine.FirstError(err1, err2, err3); err != nil {
 		return l, err
 	}
-	r, role, err := c.Engine.Enter(c.Who, c.Room, core.ActRead)
+	r, role, err := c.Engine.Enter(c.Who, c.Room, engine.ActRead)
 	if err != nil {
 		return l, err
 	}
 	key := slices.Concat([]byte("members"), c.Room[:], after[:], []byte(strconv.Itoa(c.Limit)+strconv.FormatBool(details)))
-	page, err := core.Part(c.Engine, key, nil, func(marks *core.Marks) (*memberPage, int, error) {
+	page, err := engine.Part(c.Engine, key, nil, func(marks *engine.Marks) (*memberPage, int, error) {
 		return readMemberPage(c.Engine, c.Room, after, c.Limit, details, marks)
 	})
 	if err != nil {
@@ -64,7 +64,7 @@ func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberLi
 		c.Next = page.ids[len(page.ids)-1].String()
 		l.Next = new(c.Next)
 	}
-	if role != core.RoleNone {
+	if role != engine.RoleNone {
 		l.statuses, err = c.Engine.StatusesIn(r, c.Who.User, page.ids)
 	}
 	if err == nil {
@@ -78,7 +78,7 @@ func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberLi
 
 // memberPage is what all readers share of a MemberList.
 type memberPage struct {
-	ids    []core.ID
+	ids    []engine.ID
 	text   []byte  // the members' JSON, each without its status and closing brace
 	ends   []int32 // in text
 	people profiles.Stored
@@ -86,7 +86,7 @@ type memberPage struct {
 }
 
 // appendJSON appends the list of members. statuses and granting may be nil.
-func (p *memberPage) appendJSON(b []byte, statuses []core.Status, granting []string) []byte {
+func (p *memberPage) appendJSON(b []byte, statuses []engine.Status, granting []string) []byte {
 	b = append(b, '[')
 	start := int32(0)
 	for i, end := range p.ends {
@@ -104,25 +104,25 @@ func (p *memberPage) appendJSON(b []byte, statuses []core.Status, granting []str
 	return append(b, ']')
 }
 
-func readMemberPage(e *core.Engine, room, after core.ID, limit int, details bool, marks *core.Marks) (_ *memberPage, size int, err error) {
-	marks.Add(e, core.About(core.AboutRoom, room, core.ID{}))
+func readMemberPage(e *engine.Engine, room, after engine.ID, limit int, details bool, marks *engine.Marks) (_ *memberPage, size int, err error) {
+	marks.Add(e, engine.About(engine.AboutRoom, room, engine.ID{}))
 	all, err := e.Store().Members(room, after, limit+1)
 	if err != nil {
 		return nil, 0, err
 	}
 	n := pagesize.Fit(all[:min(limit, len(all))])
-	p := &memberPage{ids: make([]core.ID, n), ends: make([]int32, n), more: n < len(all)}
+	p := &memberPage{ids: make([]engine.ID, n), ends: make([]int32, n), more: n < len(all)}
 	*marks = slices.Grow(*marks, 2*n)
 	const usualJSON = 176
 	text := make([]byte, 0, usualJSON*n)
 	for i := range n {
 		m := &all[i]
-		if marks.Add(e, core.About(core.AboutUser, m.ID, core.ID{})); details {
+		if marks.Add(e, engine.About(engine.AboutUser, m.ID, engine.ID{})); details {
 			marks.Add(e, profiles.Subject(m.ID))
 		}
 		if u, err := e.Store().User(m.ID); err == nil { // again, because the first read preceded its mark
 			m.User = u
-		} else if core.IgnoreNotFound(err) != nil {
+		} else if engine.IgnoreNotFound(err) != nil {
 			return nil, 0, err
 		}
 		text = jsonout.Member(text, m)
@@ -133,5 +133,5 @@ func readMemberPage(e *core.Engine, room, after core.ID, limit int, details bool
 	if details {
 		p.people, err = profiles.Load(e, all[:n])
 	}
-	return p, cap(p.text) + n*(len(core.ID{})+4) + pagesize.Of(p.people), err
+	return p, cap(p.text) + n*(len(engine.ID{})+4) + pagesize.Of(p.people), err
 }

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
@@ -31,7 +31,7 @@ const (
 type sortedNames struct {
 	keys       []string
 	lookalikes lookalikes
-	marks      core.Marks
+	marks      engine.Marks
 	accounts   uint64
 	at         time.Time
 }
@@ -43,14 +43,14 @@ type keptNames struct {
 	expiry  *time.Timer
 }
 
-var namesOfRooms = core.Derived[*keptNames]{Build: func(*core.Engine, core.ID, *core.Marks) (*keptNames, error) {
+var namesOfRooms = engine.Derived[*keptNames]{Build: func(*engine.Engine, engine.ID, *engine.Marks) (*keptNames, error) {
 	k := &keptNames{}
 	k.expiry = time.AfterFunc(namesKeptFor, func() { k.names.Store(nil) })
 	return k, nil
 }}
 
-func namesOf(e *core.Engine, r core.Room) (*sortedNames, error) {
-	if r.Members <= core.PresenceLimit {
+func namesOf(e *engine.Engine, r engine.Room) (*sortedNames, error) {
+	if r.Members <= engine.PresenceLimit {
 		return sortNames(e, r.ID)
 	}
 	k, err := namesOfRooms.Get(e, r.ID)
@@ -69,15 +69,15 @@ func namesOf(e *core.Engine, r core.Room) (*sortedNames, error) {
 	return n.(*sortedNames), err
 }
 
-func (n *sortedNames) usable(e *core.Engine) bool {
-	return e.Now().Sub(n.at).Abs() < resortPause*time.Duration(len(n.keys)) || n.accounts == core.AccountChanges(e) && e.Store().Fresh(n.marks...)
+func (n *sortedNames) usable(e *engine.Engine) bool {
+	return e.Now().Sub(n.at).Abs() < resortPause*time.Duration(len(n.keys)) || n.accounts == engine.AccountChanges(e) && e.Store().Fresh(n.marks...)
 }
 
-func sortNames(e *core.Engine, room core.ID) (*sortedNames, error) {
-	n := &sortedNames{accounts: core.AccountChanges(e), at: e.Now()}
-	n.marks.Add(e, core.About(core.AboutRoom, room, core.ID{}))
-	for after := (core.ID{}); ; {
-		members, err := e.Store().Members(room, after, core.RoomsPage)
+func sortNames(e *engine.Engine, room engine.ID) (*sortedNames, error) {
+	n := &sortedNames{accounts: engine.AccountChanges(e), at: e.Now()}
+	n.marks.Add(e, engine.About(engine.AboutRoom, room, engine.ID{}))
+	for after := (engine.ID{}); ; {
+		members, err := e.Store().Members(room, after, engine.RoomsPage)
 		if err != nil {
 			return nil, err
 		}
@@ -87,7 +87,7 @@ func sortNames(e *core.Engine, room core.ID) (*sortedNames, error) {
 			n.keys, after = append(n.keys, name+"\x00"+string(m.ID[:])), m.ID
 			n.lookalikes.add(m.User)
 		}
-		if len(members) < core.RoomsPage {
+		if len(members) < engine.RoomsPage {
 			slices.Sort(n.keys)
 			n.lookalikes.finish()
 			return n, nil
@@ -125,37 +125,37 @@ func listSorted(c *feature.Call, details bool) (l MemberList, err error) {
 	return l, err
 }
 
-func groupOf(s core.Status) byte {
-	if s == "" || s == core.Offline {
+func groupOf(s engine.Status) byte {
+	if s == "" || s == engine.Offline {
 		return absentGroup
 	}
 	return presentGroup
 }
 
 // sortedRows returns up to one row more than the limit, and their keys.
-func sortedRows(c *feature.Call) (rows []core.Member, keys []string, err error) {
+func sortedRows(c *feature.Call) (rows []engine.Member, keys []string, err error) {
 	e, search := c.Engine, c.Query.Get("search")
 	group, after, err1 := parseSortedCursor(c.After)
-	r, role, err2 := e.Enter(c.Who, c.Room, core.ActRead)
-	if err := core.FirstError(err1, core.CheckText("search", search, 0, core.MaxSearch), err2); err != nil {
+	r, role, err2 := e.Enter(c.Who, c.Room, engine.ActRead)
+	if err := engine.FirstError(err1, engine.CheckText("search", search, 0, engine.MaxSearch), err2); err != nil {
 		return nil, nil, err
 	}
 	words := nameindex.WordsOf(search)
-	if err := core.ChargeWords(e, c.Who, len(words)); err != nil {
+	if err := engine.ChargeWords(e, c.Who, len(words)); err != nil {
 		return nil, nil, err
 	}
 	names, err := namesOf(e, r)
 	if err != nil {
 		return nil, nil, err
 	}
-	rows, keys = make([]core.Member, 0, c.Limit+1), make([]string, 0, c.Limit+1)
+	rows, keys = make([]engine.Member, 0, c.Limit+1), make([]string, 0, c.Limit+1)
 	for ; group <= absentGroup; group, after = group+1, "" {
 		for _, key := range names.keys[sort.SearchStrings(names.keys, after+"\x00"):] {
 			name, id, _ := strings.Cut(key, "\x00")
 			if slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(name, w) }) {
 				continue
 			}
-			var row [1]core.Member
+			var row [1]engine.Member
 			m := &row[0]
 			copy(m.ID[:], id)
 			if err := addStatuses(e, c.Who, r, role, row[:]); err != nil { // the order must not reveal more than this
@@ -166,10 +166,10 @@ func sortedRows(c *feature.Call) (rows []core.Member, keys []string, err error) 
 			}
 			m.RoomRole, err1 = e.Store().Role(r.ID, m.ID)
 			m.User, err2 = e.Store().User(m.ID)
-			if err := core.FirstError(err1, core.IgnoreNotFound(err2)); err != nil {
+			if err := engine.FirstError(err1, engine.IgnoreNotFound(err2)); err != nil {
 				return nil, nil, err
 			}
-			if m.RoomRole == core.RoleNone || err2 != nil {
+			if m.RoomRole == engine.RoleNone || err2 != nil {
 				continue
 			}
 			if rows, keys = append(rows, *m), append(keys, key); len(rows) > c.Limit {

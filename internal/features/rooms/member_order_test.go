@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -17,17 +17,17 @@ import (
 
 func TestSortedMembers(t *testing.T) {
 	x := enginetest.NewTeam(t)
-	for _, size := range []int{20, core.PresenceLimit + 200} {
-		people, names := make([]*core.Identity, size), make([]string, size)
+	for _, size := range []int{20, engine.PresenceLimit + 200} {
+		people, names := make([]*engine.Identity, size), make([]string, size)
 		for i := size - 1; i >= 0; i-- { // against the order of IDs
 			names[i] = fmt.Sprintf("user%d-%03d", size, i)
 			people[i] = x.AddUser(names[i])
 		}
 		room := x.AddRoom(fmt.Sprint("room", size), people...)
-		call := func(who *core.Identity, search, after string) feature.Call {
+		call := func(who *engine.Identity, search, after string) feature.Call {
 			return feature.Call{Who: who, Room: room, After: after, Query: url.Values{"sorted": {"true"}, "search": {search}}}
 		}
-		lists := func(who *core.Identity, search string, want ...[]string) {
+		lists := func(who *engine.Identity, search string, want ...[]string) {
 			t.Helper()
 			var got []string
 			for next := new(""); next != nil; {
@@ -54,7 +54,7 @@ func TestSortedMembers(t *testing.T) {
 		x.Do(feature.Call{Who: x.Ann, Room: room}, "joinRoom", "")
 		x.Ahead.Add(int64(time.Second))
 		lists(people[0], "ann", []string{"ann"})
-		x.Refused(call(x.Ann, "", "?"), "listMembers", "", core.CodeInvalidField)
-		x.Refused(call(x.Ann, strings.Repeat("a", 101), ""), "listMembers", "", core.CodeInvalidField)
+		x.Refused(call(x.Ann, "", "?"), "listMembers", "", engine.CodeInvalidField)
+		x.Refused(call(x.Ann, strings.Repeat("a", 101), ""), "listMembers", "", engine.CodeInvalidField)
 	}
 }

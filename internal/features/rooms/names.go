@@ -1,15 +1,15 @@
 package rooms
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
 // errRoomNameTaken refuses a name that another room has.
-var errRoomNameTaken = &core.Error{Code: core.CodeConflict, Message: "a room with this name already exists", Fields: []core.FieldError{{Field: "name", Code: "taken"}}}
+var errRoomNameTaken = &engine.Error{Code: engine.CodeConflict, Message: "a room with this name already exists", Fields: []engine.FieldError{{Field: "name", Code: "taken"}}}
 
 // maxNamesakes bounds the private rooms of one name: each costs a look-up by that name.
 const maxNamesakes = 100
 
 // roomNameFree returns a conflict if a user may not give a name to a room.
-func roomNameFree(r core.State, user core.ID, name string, but core.ID) error {
+func roomNameFree(r engine.State, user engine.ID, name string, but engine.ID) error {
 	taken, err := roomWithName(r, user, name, but)
 	if err == nil && taken != nil {
 		err = errRoomNameTaken
@@ -20,7 +20,7 @@ func roomNameFree(r core.State, user core.ID, name string, but core.ID) error {
 // roomWithName returns another room because of which a user may not give a name to a room; nil if
 // there is none. Private rooms that the user is not in take no name, because the refusal would
 // reveal them.
-func roomWithName(r core.State, user core.ID, name string, but core.ID) (*core.Room, error) {
+func roomWithName(r engine.State, user engine.ID, name string, but engine.ID) (*engine.Room, error) {
 	rooms, err := r.RoomsNamed(name)
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func roomWithName(r core.State, user core.ID, name string, but core.ID) (*core.R
 		if err != nil {
 			return nil, err
 		}
-		if !room.Private || role != core.RoleNone || len(rooms) > maxNamesakes {
+		if !room.Private || role != engine.RoleNone || len(rooms) > maxNamesakes {
 			return &room, nil
 		}
 	}

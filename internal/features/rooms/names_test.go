@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -15,7 +16,7 @@ func TestI9PrivateNames(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	create := func(who *engine.Identity, private bool) (engine.RoomView, error) {
-		r, _, err := n.CreateRoom(t.Context(), who, engine.NewRoom{Name: "secret", Private: private})
+		r, _, err := rooms.CreateRoom(t.Context(), n.Engine, who, rooms.NewRoom{Name: "secret", Private: private})
 		return r, err
 	}
 	secret, err := create(ann, true)
@@ -42,7 +43,7 @@ func TestI9PrivateNames(t *testing.T) {
 		}
 	}
 	open := false
-	if _, _, err := n.UpdateRoom(t.Context(), ann, secret.ID, engine.RoomChange{Private: &open}); !errors.Is(err, &engine.Error{Code: engine.CodeConflict}) {
+	if _, _, err := rooms.UpdateRoom(t.Context(), n.Engine, ann, secret.ID, engine.RoomChange{Private: &open}); !errors.Is(err, &engine.Error{Code: engine.CodeConflict}) {
 		t.Errorf("a public room with the name of another: %v", err)
 	}
 	if list, err := n.Storage.Conflicts(10); err != nil || len(list) != 0 {

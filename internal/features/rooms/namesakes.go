@@ -10,7 +10,7 @@ import (
 	"hash/maphash"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 	"github.com/klatch-chat/klatch/internal/text/lookalike"
@@ -24,10 +24,10 @@ const maxComparedNames = 20
 
 // NamesakeList is a page of the members whose display name or username looks like another.
 type NamesakeList struct {
-	Items []core.User `json:"items"`
-	Next  *string     `json:"next" schema:"Cursor"`
+	Items []engine.User `json:"items"`
+	Next  *string       `json:"next" schema:"Cursor"`
 	// Members are the ids of all members, in a room of up to 250 and without the parameter name.
-	Members []core.ID `json:"members,omitempty"`
+	Members []engine.ID `json:"members,omitempty"`
 	// Version accompanies members. It changes with them, and with their names and avatars.
 	Version string `json:"version,omitempty"`
 }
@@ -46,14 +46,14 @@ func (l NamesakeList) AppendJSON(b []byte) ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-func appendID(b []byte, id *core.ID) []byte { return jsonout.ID(b, *id) }
+func appendID(b []byte, id *engine.ID) []byte { return jsonout.ID(b, *id) }
 
 func listNamesakes(_ context.Context, c *feature.Call, _ feature.None) (NamesakeList, error) {
 	names := c.Query["name"]
 	if err := checkComparedNames(names); err != nil {
 		return NamesakeList{}, err
 	}
-	r, _, err := c.Engine.Enter(c.Who, c.Room, core.ActRead)
+	r, _, err := c.Engine.Enter(c.Who, c.Room, engine.ActRead)
 	if err != nil {
 		return NamesakeList{}, err
 	}
@@ -61,7 +61,7 @@ func listNamesakes(_ context.Context, c *feature.Call, _ feature.None) (Namesake
 	if err != nil {
 		return NamesakeList{}, err
 	}
-	page, err := feature.Page(c, func(after core.ID, n int) ([]core.User, core.ID, error) {
+	page, err := feature.Page(c, func(after engine.ID, n int) ([]engine.User, engine.ID, error) {
 		ids, next := feature.PageOfIDs(index.find(names, after, n+1), n)
 		users, err := presentMembers(c.Engine, r.ID, ids)
 		return users, next, err
@@ -81,7 +81,7 @@ func checkComparedNames(names []string) error {
 		return feature.Invalid("name", "too_long", fmt.Sprintf("a request may have %d names: send the others in another", maxComparedNames))
 	}
 	for _, name := range names {
-		if err := core.CheckText("name", name, 1, core.MaxDisplayName); err != nil {
+		if err := engine.CheckText("name", name, 1, engine.MaxDisplayName); err != nil {
 			return err
 		}
 	}
@@ -89,18 +89,18 @@ func checkComparedNames(names []string) error {
 }
 
 // presentMembers reads users, without those who have left since a large room's index was built.
-func presentMembers(e *core.Engine, room core.ID, ids []core.ID) ([]core.User, error) {
-	var users []core.User
+func presentMembers(e *engine.Engine, room engine.ID, ids []engine.ID) ([]engine.User, error) {
+	var users []engine.User
 	for _, id := range ids {
 		role, err := e.Store().Role(room, id)
 		if err != nil {
 			return nil, err
 		}
 		u, err := e.Store().User(id)
-		if core.IgnoreNotFound(err) != nil {
+		if engine.IgnoreNotFound(err) != nil {
 			return nil, err
 		}
-		if err == nil && role != core.RoleNone {
+		if err == nil && role != engine.RoleNone {
 			users = append(users, u)
 		}
 	}
@@ -109,18 +109,18 @@ func presentMembers(e *core.Engine, room core.ID, ids []core.ID) ([]core.User, e
 
 // lookalikes indexes a room's members by the outlines of their names. It is immutable after finish.
 type lookalikes struct {
-	looks     []look    // in order
-	namesakes []core.ID // in order: the members who share an outline
+	looks     []look      // in order
+	namesakes []engine.ID // in order: the members who share an outline
 
 	// Only of a small room.
-	members []core.ID
+	members []engine.ID
 	version string
 }
 
 // look is the outline of a member's display name or username.
 type look struct {
 	outline uint64 // its hash
-	member  core.ID
+	member  engine.ID
 }
 
 func (a look) compare(b look) int {
@@ -131,7 +131,7 @@ var outlineSeed = maphash.MakeSeed()
 
 func hashOutline(name string) uint64 { return maphash.String(outlineSeed, lookalike.Outline(name)) }
 
-func (x *lookalikes) add(u core.User) {
+func (x *lookalikes) add(u engine.User) {
 	x.looks = append(x.looks, look{hashOutline(u.Username), u.ID})
 	if u.DisplayName != "" {
 		x.looks = append(x.looks, look{hashOutline(u.DisplayName), u.ID})
@@ -146,16 +146,16 @@ func (x *lookalikes) finish() {
 			x.namesakes = append(x.namesakes, x.looks[i-1].member, x.looks[i].member)
 		}
 	}
-	slices.SortFunc(x.namesakes, core.ID.Compare)
+	slices.SortFunc(x.namesakes, engine.ID.Compare)
 	x.namesakes = slices.Compact(x.namesakes)
 }
 
 // find returns the first n members after an ID who look like one of some names; without names, like each other.
-func (x *lookalikes) find(names []string, after core.ID, n int) []core.ID {
+func (x *lookalikes) find(names []string, after engine.ID, n int) []engine.ID {
 	if len(names) == 0 {
-		return firstAfter(x.namesakes, after, n, core.ID.Compare)
+		return firstAfter(x.namesakes, after, n, engine.ID.Compare)
 	}
-	var ids []core.ID
+	var ids []engine.ID
 	for _, name := range names {
 		outline := hashOutline(name)
 		for _, l := range firstAfter(x.looks, look{outline, after}, n, look.compare) {
@@ -164,7 +164,7 @@ func (x *lookalikes) find(names []string, after core.ID, n int) []core.ID {
 			}
 		}
 	}
-	slices.SortFunc(ids, core.ID.Compare)
+	slices.SortFunc(ids, engine.ID.Compare)
 	ids = slices.Compact(ids)
 	return ids[:min(n, len(ids))]
 }
@@ -179,33 +179,33 @@ func firstAfter[T any](sorted []T, after T, n int, compare func(a, b T) int) []T
 
 // lookalikesOf returns the present index of a small room. That of a large room is built with its sorted
 // names, and may be as far behind.
-func lookalikesOf(e *core.Engine, r core.Room) (*lookalikes, error) {
-	if r.Members > core.PresenceLimit {
+func lookalikesOf(e *engine.Engine, r engine.Room) (*lookalikes, error) {
+	if r.Members > engine.PresenceLimit {
 		names, err := namesOf(e, r)
 		if err != nil {
 			return nil, err
 		}
 		return &names.lookalikes, nil
 	}
-	return core.Part(e, slices.Concat([]byte("lookalikes"), r.ID[:]), nil, func(marks *core.Marks) (*lookalikes, int, error) {
+	return engine.Part(e, slices.Concat([]byte("lookalikes"), r.ID[:]), nil, func(marks *engine.Marks) (*lookalikes, int, error) {
 		return indexSmallRoom(e, r.ID, marks)
 	})
 }
 
-func indexSmallRoom(e *core.Engine, room core.ID, marks *core.Marks) (_ *lookalikes, size int, _ error) {
-	marks.Add(e, core.About(core.AboutRoom, room, core.ID{}))
-	members, err := e.Store().Members(room, core.ID{}, core.PresenceLimit)
+func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (_ *lookalikes, size int, _ error) {
+	marks.Add(e, engine.About(engine.AboutRoom, room, engine.ID{}))
+	members, err := e.Store().Members(room, engine.ID{}, engine.PresenceLimit)
 	if err != nil {
 		return nil, 0, err
 	}
-	x := &lookalikes{looks: make([]look, 0, 2*len(members)), members: make([]core.ID, 0, len(members))}
+	x := &lookalikes{looks: make([]look, 0, 2*len(members)), members: make([]engine.ID, 0, len(members))}
 	*marks = slices.Grow(*marks, len(members))
 	digest := sha256.New()
 	var text []byte
 	for _, m := range members {
-		marks.Add(e, core.About(core.AboutUser, m.ID, core.ID{}))
+		marks.Add(e, engine.About(engine.AboutUser, m.ID, engine.ID{}))
 		u, err := e.Store().User(m.ID) // again, because the first read preceded its mark
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			continue
 		}
 		if err != nil {
@@ -218,6 +218,6 @@ func indexSmallRoom(e *core.Engine, room core.ID, marks *core.Marks) (_ *lookali
 	}
 	x.finish()
 	x.version = base64.RawURLEncoding.EncodeToString(digest.Sum(nil)[:16])
-	const idSize = len(core.ID{})
+	const idSize = len(engine.ID{})
 	return x, cap(x.looks)*(8+idSize) + (cap(x.members)+cap(x.namesakes))*idSize, nil
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
@@ -19,10 +19,10 @@ import (
 // namesakeRoom asks for the namesakes of one room.
 type namesakeRoom struct {
 	*enginetest.Team
-	room core.ID
+	room engine.ID
 }
 
-func (x namesakeRoom) rename(who *core.Identity, name string) {
+func (x namesakeRoom) rename(who *engine.Identity, name string) {
 	x.T.Helper()
 	_, _, _, err := accounts.UpdateMe(x.T.Context(), x.Engine, who, accounts.ProfileChange{DisplayName: &name})
 	x.Must(err)
@@ -35,9 +35,9 @@ func (x namesakeRoom) page(after string, names ...string) (l rooms.NamesakeList)
 	return l
 }
 
-func (x namesakeRoom) lists(want []*core.Identity, names ...string) {
+func (x namesakeRoom) lists(want []*engine.Identity, names ...string) {
 	x.T.Helper()
-	var got, ids []core.ID
+	var got, ids []engine.ID
 	for next := new(""); next != nil; {
 		l := x.page(*next, names...)
 		for _, u := range l.Items {
@@ -48,7 +48,7 @@ func (x namesakeRoom) lists(want []*core.Identity, names ...string) {
 	for _, who := range want {
 		ids = append(ids, who.User)
 	}
-	slices.SortFunc(ids, core.ID.Compare)
+	slices.SortFunc(ids, engine.ID.Compare)
 	if !slices.Equal(got, ids) {
 		x.T.Errorf("the namesakes of %q are %v, want %v", names, got, ids)
 	}
@@ -62,7 +62,7 @@ func TestNamesakes(t *testing.T) {
 	x.rename(mallory, "Mallory") // like their own username
 	x.rename(outsider, "Ada Lovelace")
 	x.lists(nil)
-	x.lists([]*core.Identity{ada, mallory}, "ADA LOVELACE", "Ma11ory", "outsider")
+	x.lists([]*engine.Identity{ada, mallory}, "ADA LOVELACE", "Ma11ory", "outsider")
 	first := x.page("")
 	if len(first.Members) != 3 || !slices.Contains(first.Members, ada.User) {
 		t.Errorf("the members are %v", first.Members)
@@ -73,7 +73,7 @@ func TestNamesakes(t *testing.T) {
 	}
 
 	x.rename(mallory, "Ada") // a mention would pass for one of @ada
-	x.lists([]*core.Identity{ada, mallory})
+	x.lists([]*engine.Identity{ada, mallory})
 	x.rename(mallory, "Mal")
 	x.lists(nil)
 	if x.page("").Version == first.Version {
@@ -81,31 +81,31 @@ func TestNamesakes(t *testing.T) {
 	}
 
 	x.Do(feature.Call{Who: outsider, Room: x.room}, "joinRoom", "")
-	x.lists([]*core.Identity{ada, outsider})
+	x.lists([]*engine.Identity{ada, outsider})
 	x.Do(feature.Call{Who: outsider, Room: x.room}, "leaveRoom", "")
 	x.lists(nil)
 
 	for _, names := range [][]string{{""}, {strings.Repeat("a", 101)}, slices.Repeat([]string{"a"}, 21)} {
-		x.Refused(feature.Call{Who: ada, Room: x.room, Query: url.Values{"name": names}}, "listNamesakes", "", core.CodeInvalidField)
+		x.Refused(feature.Call{Who: ada, Room: x.room, Query: url.Values{"name": names}}, "listNamesakes", "", engine.CodeInvalidField)
 	}
 	x.Do(feature.Call{Who: x.Ann, Room: x.room}, "updateRoom", `{"private":true}`)
-	x.Refused(feature.Call{Who: outsider, Room: x.room}, "listNamesakes", "", core.CodeNotFound)
+	x.Refused(feature.Call{Who: outsider, Room: x.room}, "listNamesakes", "", engine.CodeNotFound)
 }
 
 func TestNamesakesInLargeRoom(t *testing.T) {
 	x := namesakeRoom{Team: enginetest.NewTeam(t)}
-	people := make([]*core.Identity, core.PresenceLimit+10)
+	people := make([]*engine.Identity, engine.PresenceLimit+10)
 	for i := range people {
 		people[i] = x.AddUser(fmt.Sprint("user", i))
 	}
-	smiths := people[:core.MaxPage+5]
+	smiths := people[:engine.MaxPage+5]
 	for _, who := range smiths {
 		x.rename(who, "Smith")
 	}
 	x.room = x.AddRoom("hall", people...)
 	x.lists(smiths)
 	x.lists(smiths, "smlth", "Smith")
-	if l := x.page(""); len(l.Items) > core.MaxPage || l.Members != nil {
+	if l := x.page(""); len(l.Items) > engine.MaxPage || l.Members != nil {
 		t.Errorf("a page has %d items and %d members", len(l.Items), len(l.Members))
 	}
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -18,45 +18,45 @@ const (
 	Alerts = "alerts" // of reports, and of the server's problems
 )
 
-var purposes = core.RecordType[string]{Name: "room.purpose", Owner: lifecycle.Room}
+var purposes = engine.RecordType[string]{Name: "room.purpose", Owner: lifecycle.Room}
 
 // OpenOwn returns a user's own room. It creates the room, or brings them back if they have left.
-func OpenOwn(ctx context.Context, e *core.Engine, user core.ID, purpose string) (core.ID, core.Receipt, error) {
-	id := core.DerivedID(purpose, user.String())
-	receipt, err := e.Write(ctx, func(b *core.Batch) error {
-		for ; ; id = core.DerivedID(purpose, id.String()) {
+func OpenOwn(ctx context.Context, e *engine.Engine, user engine.ID, purpose string) (engine.ID, engine.Receipt, error) {
+	id := engine.DerivedID(purpose, user.String())
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error {
+		for ; ; id = engine.DerivedID(purpose, id.String()) {
 			_, err := b.Tx.Room(id)
 			if err == nil {
-				return b.Join(id, user, core.RoleMember, user)
+				return b.Join(id, user, engine.RoleMember, user)
 			}
 			deleted, err2 := b.Tx.RoomExists(id)
-			if err := cmp.Or(core.IgnoreNotFound(err), err2); err != nil {
+			if err := cmp.Or(engine.IgnoreNotFound(err), err2); err != nil {
 				return err
 			}
 			if !deleted {
 				break
 			}
 		}
-		p := &core.RoomCreated{Private: true, Direct: true, Members: []core.MemberRole{{User: user, Role: core.RoleMember}}}
-		if err := b.Append(&core.Event{Kind: core.KindRoomCreated, Room: id, User: user, Payload: p}); err != nil {
+		p := &engine.RoomCreated{Private: true, Direct: true, Members: []engine.MemberRole{{User: user, Role: engine.RoleMember}}}
+		if err := b.Append(&engine.Event{Kind: engine.KindRoomCreated, Room: id, User: user, Payload: p}); err != nil {
 			return err
 		}
-		return purposes.SetIn(b, core.OfRoom(id), "", purpose)
+		return purposes.SetIn(b, engine.OfRoom(id), "", purpose)
 	})
 	if err != nil {
-		return core.ID{}, receipt, err // the committer may still change id
+		return engine.ID{}, receipt, err // the committer may still change id
 	}
 	return id, receipt, nil
 }
 
 // WhyAlone returns why nobody else can read a user's direct room: its purpose, or "disabled" or "deleted"
 // for the accounts of all its present and former members. Otherwise it returns "".
-func WhyAlone(e *core.Engine, user, room core.ID) (why string, err error) {
+func WhyAlone(e *engine.Engine, user, room engine.ID) (why string, err error) {
 	if r, err := e.Store().Room(room); err != nil || !r.Direct {
 		return "", err
 	}
-	why, _, err1 := purposes.Get(e.Store(), core.OfRoom(room), "")
-	members, err2 := e.Store().EverMembers(room, core.MaxDirect)
+	why, _, err1 := purposes.Get(e.Store(), engine.OfRoom(room), "")
+	members, err2 := e.Store().EverMembers(room, engine.MaxDirect)
 	for _, id := range members {
 		switch standing, err := e.Store().Standing(id); {
 		case id == user:
@@ -65,7 +65,7 @@ func WhyAlone(e *core.Engine, user, room core.ID) (why string, err error) {
 		case standing.Disabled:
 			why = "disabled"
 		default:
-			return "", core.IgnoreNotFound(err)
+			return "", engine.IgnoreNotFound(err)
 		}
 	}
 	return why, cmp.Or(err1, err2)

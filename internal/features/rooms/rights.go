@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Clients ask for a caller's rights instead of deriving them from roles. Each right runs the check of
@@ -13,19 +13,19 @@ import (
 
 // namedActions are the rights that are a row of the table of permissions.
 var namedActions = []struct {
-	name  core.RightName
-	right core.Right
+	name  engine.RightName
+	right engine.Right
 }{
-	{"read", core.Right(core.ActRead)}, {"join", core.Right(core.ActJoin)}, {"leave", core.Right(core.ActLeave)}, {"post", core.Right(core.ActPost)}, {"react", core.Right(core.ActReact)},
-	{"edit_own", core.Right(core.ActEditOwn)}, {"delete_own", core.Right(core.ActDeleteOwn)}, {"delete_others", core.Right(core.ActDeleteOthers)},
-	{"change_room", core.Right(core.ActRename)}, {"make_public", core.Right(core.ActOpen)}, {"add_members", core.Right(core.ActInvite)}, {"set_roles", core.Right(core.ActPromote)},
-	{"remove_members", core.Right(core.ActRemove)}, {"delete_room", core.Right(core.ActDeleteRoom)},
+	{"read", engine.Right(engine.ActRead)}, {"join", engine.Right(engine.ActJoin)}, {"leave", engine.Right(engine.ActLeave)}, {"post", engine.Right(engine.ActPost)}, {"react", engine.Right(engine.ActReact)},
+	{"edit_own", engine.Right(engine.ActEditOwn)}, {"delete_own", engine.Right(engine.ActDeleteOwn)}, {"delete_others", engine.Right(engine.ActDeleteOthers)},
+	{"change_room", engine.Right(engine.ActRename)}, {"make_public", engine.Right(engine.ActOpen)}, {"add_members", engine.Right(engine.ActInvite)}, {"set_roles", engine.Right(engine.ActPromote)},
+	{"remove_members", engine.Right(engine.ActRemove)}, {"delete_room", engine.Right(engine.ActDeleteRoom)},
 }
 
 // RoomRights returns what the caller may do in a room that they may read, and how long slow mode makes
 // their next post wait.
-func RoomRights(e *core.Engine, who *core.Identity, room core.ID) (rights []core.RightName, wait time.Duration, err error) {
-	r, role, err := e.Enter(who, room, core.ActRead)
+func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights []engine.RightName, wait time.Duration, err error) {
+	r, role, err := e.Enter(who, room, engine.ActRead)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -36,16 +36,16 @@ func RoomRights(e *core.Engine, who *core.Identity, room core.ID) (rights []core
 		}
 	}
 	for _, a := range namedActions {
-		if a.right == core.Right(core.ActJoin) && role != core.RoleNone || a.right == core.Right(core.ActOpen) && !r.Private {
+		if a.right == engine.Right(engine.ActJoin) && role != engine.RoleNone || a.right == engine.Right(engine.ActOpen) && !r.Private {
 			continue // permitted, but without effect
 		}
-		if a.right == core.RightPost && alone == "deleted" {
+		if a.right == engine.RightPost && alone == "deleted" {
 			continue // Authorize still permits pins
 		}
 		_, err := e.Authorize(who, room, a.right)
 		if err == nil {
-			rights, posts = append(rights, a.name), posts || a.right == core.Right(core.ActPost)
-		} else if !core.Denied(err) {
+			rights, posts = append(rights, a.name), posts || a.right == engine.Right(engine.ActPost)
+		} else if !engine.Denied(err) {
 			return nil, 0, err
 		}
 	}
@@ -53,15 +53,15 @@ func RoomRights(e *core.Engine, who *core.Identity, room core.ID) (rights []core
 		return rights, 0, nil
 	}
 	if !slices.Contains(rights, "change_room") {
-		if err := OrAsMember(e, who, room, core.ErrForbidden); err == nil {
+		if err := OrAsMember(e, who, room, engine.ErrForbidden); err == nil {
 			rights = append(rights, "add_members", "set_topic")
-		} else if !core.Denied(err) {
+		} else if !engine.Denied(err) {
 			return nil, 0, err
 		}
 	}
 	everyone, err1 := e.MayMentionEveryone(who, room)
 	trusted, err2 := e.Trusted(who, role)
-	if err = core.FirstError(err1, err2); everyone {
+	if err = engine.FirstError(err1, err2); everyone {
 		rights = append(rights, "mention_everyone")
 	}
 	if trusted {
@@ -73,14 +73,14 @@ func RoomRights(e *core.Engine, who *core.Identity, room core.ID) (rights []core
 }
 
 // ServerRights returns what the caller may do outside of rooms.
-func ServerRights(e *core.Engine, who *core.Identity) (rights []core.RightName, err error) {
+func ServerRights(e *engine.Engine, who *engine.Identity) (rights []engine.RightName, err error) {
 	for _, r := range []struct {
-		name  core.RightName
-		check func(*core.Identity) error
+		name  engine.RightName
+		check func(*engine.Identity) error
 	}{{"create_room", e.MayCreateRoom}, {"administer", e.Administers}} {
 		if err := r.check(who); err == nil {
 			rights = append(rights, r.name)
-		} else if !core.Denied(err) {
+		} else if !engine.Denied(err) {
 			return nil, err
 		}
 	}
@@ -91,20 +91,20 @@ func ServerRights(e *core.Engine, who *core.Identity) (rights []core.RightName, 
 const RuleMembersManage = "members_manage"
 
 // MembersManage reports whether a room has that rule.
-func MembersManage(e *core.Engine, room core.ID) (bool, error) {
-	on, _, err := core.RoomRules.Get(e.Store(), core.OfRoom(room), RuleMembersManage)
+func MembersManage(e *engine.Engine, room engine.ID) (bool, error) {
+	on, _, err := engine.RoomRules.Get(e.Store(), engine.OfRoom(room), RuleMembersManage)
 	return on == 1, err
 }
 
 // OrAsMember returns the result of a check of rights, but lifts a refusal if the room has
 // RuleMembersManage and the caller may post in it. The rule does not apply to guests, or in app mode.
-func OrAsMember(e *core.Engine, who *core.Identity, room core.ID, checked error) error {
-	if !errors.Is(checked, core.ErrForbidden) || e.AppMode() || e.IsGuest(who.User) {
+func OrAsMember(e *engine.Engine, who *engine.Identity, room engine.ID, checked error) error {
+	if !errors.Is(checked, engine.ErrForbidden) || e.AppMode() || e.IsGuest(who.User) {
 		return checked
 	}
 	if on, err := MembersManage(e, room); err != nil || !on {
-		return core.FirstError(err, checked)
+		return engine.FirstError(err, checked)
 	}
-	_, err := e.Authorize(who, room, core.RightPost)
+	_, err := e.Authorize(who, room, engine.RightPost)
 	return err
 }

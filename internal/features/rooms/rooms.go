@@ -7,7 +7,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -55,10 +55,10 @@ type newRoom struct {
 	Topic   string `json:"topic,omitempty" schema:"maxLength=1000"`
 	Private bool   `json:"private,omitempty"`
 
-	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
 }
 
-func createRoom(ctx context.Context, c *feature.Call, in newRoom) (out core.RoomView, err error) {
+func createRoom(ctx context.Context, c *feature.Call, in newRoom) (out engine.RoomView, err error) {
 	out, c.Receipt, err = CreateRoom(ctx, c.Engine, c.Who, NewRoom{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
 	return out, err
 }
@@ -70,11 +70,11 @@ type roomChange struct {
 	Topic   *string `json:"topic,omitempty" schema:"maxLength=1000"`
 	Private *bool   `json:"private,omitempty"`
 
-	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
 }
 
-func updateRoom(ctx context.Context, c *feature.Call, in roomChange) (out core.RoomView, err error) {
-	out, c.Receipt, err = UpdateRoom(ctx, c.Engine, c.Who, c.Room, core.RoomChange{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
+func updateRoom(ctx context.Context, c *feature.Call, in roomChange) (out engine.RoomView, err error) {
+	out, c.Receipt, err = UpdateRoom(ctx, c.Engine, c.Who, c.Room, engine.RoomChange{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
 	return out, err
 }
 
@@ -82,7 +82,7 @@ func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.N
 	return c.Done(DeleteRoom(ctx, c.Engine, c.Who, c.Room))
 }
 
-func joinRoom(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
+func joinRoom(ctx context.Context, c *feature.Call, _ feature.None) (out engine.RoomView, err error) {
 	out, c.Receipt, err = Join(ctx, c.Engine, c.Who, c.Room)
 	return out, err
 }
@@ -96,14 +96,14 @@ type directRoom struct {
 	Users []string `json:"users" schema:"Ref,minItems=1,maxItems=15"`
 }
 
-func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out core.RoomView, err error) {
+func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out engine.RoomView, err error) {
 	if len(in.Users) > feature.MaxNamed { // the core decides how many users a direct room may have
 		return out, feature.Invalid("users", "too_long", "too many users in the request")
 	}
-	var users []core.ID
+	var users []engine.ID
 	for _, ref := range in.Users {
 		u, err := c.Engine.FindInvitee(c.Who, ref)
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			err = feature.Invalid("users", "unknown", unknownDirectUser(ref))
 		}
 		if err != nil {
@@ -125,7 +125,7 @@ func unknownDirectUser(ref string) string {
 
 // Rows implements feature.Table.
 func (l *MemberList) Rows() [][]string {
-	return feature.Rows("ID,USERNAME,ROLE,DISPLAY NAME", l.Items, func(m core.Member) []string {
+	return feature.Rows("ID,USERNAME,ROLE,DISPLAY NAME", l.Items, func(m engine.Member) []string {
 		return []string{m.ID.String(), m.Username, m.RoomRole.String(), m.DisplayName}
 	})
 }
@@ -136,7 +136,7 @@ type RoleChange struct {
 }
 
 func setMember(ctx context.Context, c *feature.Call, in RoleChange) (none feature.None, err error) {
-	var role core.Role
+	var role engine.Role
 	if err := role.UnmarshalText([]byte(in.Role)); err != nil {
 		return none, err
 	}
@@ -144,7 +144,7 @@ func setMember(ctx context.Context, c *feature.Call, in RoleChange) (none featur
 	if err != nil {
 		return none, err
 	}
-	return c.Done(Announcing(ctx, c, u.ID, func() (core.Receipt, error) { return SetMember(ctx, c.Engine, c.Who, c.Room, u.ID, role) }))
+	return c.Done(Announcing(ctx, c, u.ID, func() (engine.Receipt, error) { return SetMember(ctx, c.Engine, c.Who, c.Room, u.ID, role) }))
 }
 
 func removeMember(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {

@@ -5,38 +5,38 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/guests"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-func isConflict(err error) bool { return err != nil && core.AsError(err).Code == core.CodeConflict }
+func isConflict(err error) bool { return err != nil && engine.AsError(err).Code == engine.CodeConflict }
 
 func TestChangesOfRoles(t *testing.T) {
-	n := enginetest.Open(t, core.Config{StrictRooms: true})
+	n := enginetest.Open(t, engine.Config{StrictRooms: true})
 	root, ann, bob, guest := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob"), n.AddUser("gus")
 	tea, den := n.AddRoom("tea", ann, bob, guest), n.AddRoom("den", ann, guest)
-	if _, err := n.Write(t.Context(), func(b *core.Batch) error { return guests.Set(b, guest.User, root.User, true, false) }); err != nil {
+	if _, err := n.Write(t.Context(), func(b *engine.Batch) error { return guests.Set(b, guest.User, root.User, true, false) }); err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
 		name     string
-		room     core.ID
-		by, user *core.Identity
-		role     core.Role
+		room     engine.ID
+		by, user *engine.Identity
+		role     engine.Role
 		refused  bool
 	}{
-		{"the last owner steps down", tea, ann, ann, core.RoleModerator, true},
-		{"an owner promotes a guest", tea, ann, guest, core.RoleModerator, true},
-		{"an administrator does", tea, root, guest, core.RoleOwner, false},
-		{"the other owner is a guest", tea, ann, ann, core.RoleMember, true},
-		{"an owner demotes a guest", tea, ann, guest, core.RoleModerator, false},
-		{"the owner names a successor", tea, ann, bob, core.RoleOwner, false},
-		{"and steps down", tea, ann, ann, core.RoleMember, false},
-		{"an administrator demotes the last owner", tea, root, bob, core.RoleMember, false},
-		{"nobody could succeed", den, ann, ann, core.RoleMember, false},
+		{"the last owner steps down", tea, ann, ann, engine.RoleModerator, true},
+		{"an owner promotes a guest", tea, ann, guest, engine.RoleModerator, true},
+		{"an administrator does", tea, root, guest, engine.RoleOwner, false},
+		{"the other owner is a guest", tea, ann, ann, engine.RoleMember, true},
+		{"an owner demotes a guest", tea, ann, guest, engine.RoleModerator, false},
+		{"the owner names a successor", tea, ann, bob, engine.RoleOwner, false},
+		{"and steps down", tea, ann, ann, engine.RoleMember, false},
+		{"an administrator demotes the last owner", tea, root, bob, engine.RoleMember, false},
+		{"nobody could succeed", den, ann, ann, engine.RoleMember, false},
 	} {
 		_, err := rooms.SetMember(t.Context(), n.Engine, step.by, step.room, step.user.User, step.role)
 		if role, _ := n.Store().Role(step.room, step.user.User); isConflict(err) != step.refused || (role != step.role) != step.refused {
@@ -46,22 +46,22 @@ func TestChangesOfRoles(t *testing.T) {
 }
 
 func TestPostsToDeletedAccounts(t *testing.T) {
-	n, ctx := enginetest.Open(t, core.Config{StrictRooms: true}), t.Context()
+	n, ctx := enginetest.Open(t, engine.Config{StrictRooms: true}), t.Context()
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
-	pair, _, err1 := rooms.DirectRoom(ctx, n.Engine, ann, []core.ID{bob.User})
-	group, _, err2 := rooms.DirectRoom(ctx, n.Engine, ann, []core.ID{bob.User, eve.User})
+	pair, _, err1 := rooms.DirectRoom(ctx, n.Engine, ann, []engine.ID{bob.User})
+	group, _, err2 := rooms.DirectRoom(ctx, n.Engine, ann, []engine.ID{bob.User, eve.User})
 	notes, _, err3 := rooms.OpenOwn(ctx, n.Engine, ann.User, rooms.Notes)
 	earlier := n.AddPost(ann, pair.ID, "hello")
 	_, err4 := rooms.Leave(ctx, n.Engine, eve, group.ID) // and may return
 	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		t.Fatal(err)
 	}
-	for _, deleted := range []*core.Identity{bob, eve} {
-		if _, err := accounts.DeleteAccount(ctx, n.Engine, core.TheOperator, deleted.User); err != nil {
+	for _, deleted := range []*engine.Identity{bob, eve} {
+		if _, err := accounts.DeleteAccount(ctx, n.Engine, engine.TheOperator, deleted.User); err != nil {
 			t.Fatal(err)
 		}
-		for room, open := range map[core.ID]bool{pair.ID: false, group.ID: deleted == bob, notes: true} {
-			_, _, err := n.Post(ctx, ann, core.NewMessage{Room: room, Body: "anybody?"})
+		for room, open := range map[engine.ID]bool{pair.ID: false, group.ID: deleted == bob, notes: true} {
+			_, _, err := n.Post(ctx, ann, engine.NewMessage{Room: room, Body: "anybody?"})
 			rights, _, _ := rooms.RoomRights(n.Engine, ann, room)
 			if open && err != nil || !open && !isConflict(err) || slices.Contains(rights, "post") != open {
 				t.Errorf("open: %t, but a post returns %v, and the rights are %v", open, err, rights)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -24,21 +25,21 @@ func TestRoomTitles(t *testing.T) {
 		{"küche!", "kuche-2"},
 		{strings.Repeat("ü", 100), strings.Repeat("u", 55)},
 	} {
-		v, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Title: c.title})
+		v, _, err := rooms.CreateRoom(t.Context(), n.Engine, ann, rooms.NewRoom{Title: c.title})
 		if err != nil || v.Title != strings.TrimSpace(c.title) || v.Name != c.name {
 			t.Errorf("%q: title %q, name %q, not %q: %v", c.title, v.Title, v.Name, c.name, err)
 		}
 	}
 	for _, title := range []string{"KÜCHE", "\u200b", strings.Repeat("é", 101), "two\nlines", ""} {
-		if v, _, err := n.CreateRoom(t.Context(), bob, engine.NewRoom{Title: title}); err == nil {
+		if v, _, err := rooms.CreateRoom(t.Context(), n.Engine, bob, rooms.NewRoom{Title: title}); err == nil {
 			t.Errorf("%q is accepted: %+v", title, v)
 		}
 	}
-	secret, _, err := n.CreateRoom(t.Context(), bob, engine.NewRoom{Title: "Team Süd", Private: true})
+	secret, _, err := rooms.CreateRoom(t.Context(), n.Engine, bob, rooms.NewRoom{Title: "Team Süd", Private: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Title: "Team Süd"}); err != nil || v.Name != secret.Name {
+	if v, _, err := rooms.CreateRoom(t.Context(), n.Engine, ann, rooms.NewRoom{Title: "Team Süd"}); err != nil || v.Name != secret.Name {
 		t.Errorf("a private room shows in the name of another: %+v, %v", v, err)
 	}
 }
@@ -48,7 +49,7 @@ func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	ann := n.AddUser("ann")
-	made, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Title: "kitchen"})
+	made, _, err := rooms.CreateRoom(t.Context(), n.Engine, ann, rooms.NewRoom{Title: "kitchen"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +57,7 @@ func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
 	live := n.AddClient(ann)
 	change := func(c engine.RoomChange, title, name string) {
 		t.Helper()
-		v, _, err := n.UpdateRoom(t.Context(), ann, room, c)
+		v, _, err := rooms.UpdateRoom(t.Context(), n.Engine, ann, room, c)
 		if err != nil || v.Title != title || v.Name != name {
 			t.Errorf("title %q, name %q, not %q and %q: %v", v.Title, v.Name, title, name, err)
 		}
@@ -72,7 +73,7 @@ func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
 	change(engine.RoomChange{Title: new("")}, "", "cellar")
 
 	// A name that was given stays, even if it is the one that the title would have brought.
-	if made, _, err = n.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "order-7", Title: "Order 7"}); err != nil {
+	if made, _, err = rooms.CreateRoom(t.Context(), n.Engine, ann, rooms.NewRoom{Name: "order-7", Title: "Order 7"}); err != nil {
 		t.Fatal(err)
 	}
 	room = made.ID

@@ -19,7 +19,7 @@ import (
 	"github.com/klatch-chat/klatch"
 	"github.com/klatch-chat/klatch/cli/admin"
 	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/tools/schema"
@@ -167,7 +167,7 @@ func TestSchema(t *testing.T) {
 
 func TestStartAndStop(t *testing.T) {
 	var started, stopped atomic.Int32
-	s := openSite(t, feature.Feature{Start: func(*core.Engine, feature.Settings) (func() error, error) {
+	s := openSite(t, feature.Feature{Start: func(*engine.Engine, feature.Settings) (func() error, error) {
 		started.Add(1)
 		return func() error { stopped.Add(1); return nil }, nil
 	}})

@@ -3,12 +3,12 @@ package roster
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var duties = core.RecordType[string]{Name: "roster.duty", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
+var duties = engine.RecordType[string]{Name: "roster.duty", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
 
 var Feature = feature.Feature{
 	Name: "roster", Summary: "the members of a room, with their duties",
@@ -33,37 +33,39 @@ type NewDuty struct {
 }
 
 func set(ctx context.Context, c *feature.Call, in NewDuty) (none feature.None, err error) {
-	_, err = c.Engine.Authorize(c.Who, c.Room, core.RightPost)
-	if err := core.FirstError(err, core.CheckText("duty", in.Duty, 0, 40)); err != nil {
+	_, err = c.Engine.Authorize(c.Who, c.Room, engine.RightPost)
+	if err := engine.FirstError(err, engine.CheckText("duty", in.Duty, 0, 40)); err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error { return duties.Set(u, core.OfUser(c.Who.User), c.Room.String(), in.Duty) })
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		return duties.Set(u, engine.OfUser(c.Who.User), c.Room.String(), in.Duty)
+	})
 }
 
 // RosterEntry is a member of a room.
 type RosterEntry struct {
-	Username string    `json:"username" schema:"ShownName"`
-	Role     core.Role `json:"role"` // in the room
-	Duty     string    `json:"duty,omitempty"`
+	Username string      `json:"username" schema:"ShownName"`
+	Role     engine.Role `json:"role"` // in the room
+	Duty     string      `json:"duty,omitempty"`
 }
 
 // Roster is a page of members.
 type Roster feature.List[RosterEntry]
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (Roster, error) {
-	var role core.Role
+	var role engine.Role
 	if err := role.UnmarshalText([]byte(c.Query.Get("role"))); err != nil {
 		return Roster{}, err
 	}
-	return feature.Page(c, func(after core.ID, n int) (entries []RosterEntry, next core.ID, err error) {
+	return feature.Page(c, func(after engine.ID, n int) (entries []RosterEntry, next engine.ID, err error) {
 		members, err := c.Engine.Store().Members(c.Room, after, n+1)
 		if len(members) > n {
 			members, next = members[:n], members[n-1].ID
 		}
 		for _, m := range members {
-			if role == core.RoleNone || m.RoomRole == role {
-				duty, _, failed := duties.Get(c.Engine.Store(), core.OfUser(m.ID), c.Room.String())
-				entries, err = append(entries, RosterEntry{m.Username, m.RoomRole, duty}), core.FirstError(err, failed)
+			if role == engine.RoleNone || m.RoomRole == role {
+				duty, _, failed := duties.Get(c.Engine.Store(), engine.OfUser(m.ID), c.Room.String())
+				entries, err = append(entries, RosterEntry{m.Username, m.RoomRole, duty}), engine.FirstError(err, failed)
 			}
 		}
 		return entries, next, err

@@ -11,7 +11,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -19,15 +19,15 @@ import (
 
 const limit = 200
 
-var records = core.RecordType[record]{
+var records = engine.RecordType[record]{
 	Name: "user.saved", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Message}, Limit: limit, Personal: true,
 	Refs: lifecycle.Refs{"room": lifecycle.Room, "message": lifecycle.Message},
 }
 
 type record struct {
-	Room    core.ID   `json:"room"`
-	Message core.ID   `json:"message"`
-	At      core.Time `json:"at"`
+	Room    engine.ID   `json:"room"`
+	Message engine.ID   `json:"message"`
+	At      engine.Time `json:"at"`
 }
 
 // Feature is the feature.
@@ -47,14 +47,14 @@ var Feature = feature.Feature{
 		ID: "openNotes", Access: feature.Account, Summary: "The direct room that has only you, created if it does not exist",
 		Method: "POST", Path: "/me/notes", Handler: feature.Handle(openNotes),
 	}},
-	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "The user has saved a message or removed it, on any device", records, notice)},
+	Notices: []feature.Notice{feature.Notify(engine.Prompt, noticeType, "The user has saved a message or removed it, on any device", records, notice)},
 }
 
 // SavedList is a page of saved messages.
 type SavedList struct {
-	Items []core.Message `json:"items"`
+	Items []engine.Message `json:"items"`
 	// IDs are those of the messages of all pages, and may include deleted ones.
-	IDs []core.ID `json:"ids"`
+	IDs []engine.ID `json:"ids"`
 	// Next is the cursor of the next page, to pass as after; absent at the end.
 	Next string `json:"next,omitempty"`
 }
@@ -63,21 +63,21 @@ const noticeType = "saved_changed"
 
 // SavedChanged says whether a message is saved now.
 type SavedChanged struct {
-	Type  string  `json:"type"` // saved_changed
-	ID    core.ID `json:"id"`
-	Saved bool    `json:"saved"`
+	Type  string    `json:"type"` // saved_changed
+	ID    engine.ID `json:"id"`
+	Saved bool      `json:"saved"`
 }
 
-func notice(r core.Record[record], found bool) *SavedChanged {
-	id, err := core.ParseID(r.Key)
+func notice(r engine.Record[record], found bool) *SavedChanged {
+	id, err := engine.ParseID(r.Key)
 	if err != nil {
 		return nil
 	}
 	return &SavedChanged{noticeType, id, found}
 }
 
-func savedBy(e *core.Engine, user core.ID) ([]record, error) {
-	stored, err := records.List(e.Store(), core.OfUser(user))
+func savedBy(e *engine.Engine, user engine.ID) ([]record, error) {
+	stored, err := records.List(e.Store(), engine.OfUser(user))
 	all := make([]record, len(stored))
 	for i, r := range stored {
 		all[i] = r.Value
@@ -85,18 +85,18 @@ func savedBy(e *core.Engine, user core.ID) ([]record, error) {
 	return all, err
 }
 
-func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+func personalData(_ context.Context, e *engine.Engine, user engine.ID) (any, error) {
 	return savedBy(e, user)
 }
 
 // load returns the messages that the caller can read, and the IDs of the others.
-func load(c *feature.Call, refs []record) (found []core.Message, gone []core.ID, err error) {
-	found = []core.Message{}
+func load(c *feature.Call, refs []record) (found []engine.Message, gone []engine.ID, err error) {
+	found = []engine.Message{}
 	for _, r := range refs {
 		switch m, err := c.Engine.Message(c.Who, r.Room, r.Message); {
 		case err == nil && !m.Deleted:
 			found = append(found, m)
-		case err == nil || core.Denied(err):
+		case err == nil || engine.Denied(err):
 			gone = append(gone, r.Message)
 		default:
 			return nil, nil, err
@@ -106,7 +106,7 @@ func load(c *feature.Call, refs []record) (found []core.Message, gone []core.ID,
 }
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (SavedList, error) {
-	l := SavedList{IDs: []core.ID{}}
+	l := SavedList{IDs: []engine.ID{}}
 	all, err := savedBy(c.Engine, c.Who.User)
 	if err != nil {
 		return l, err
@@ -114,9 +114,9 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (SavedList, error)
 	for _, r := range all {
 		l.IDs = append(l.IDs, r.Message)
 	}
-	l.Items, l.Next, err = feature.Fitted(c.Limit, func(n int) ([]core.Message, string, error) {
+	l.Items, l.Next, err = feature.Fitted(c.Limit, func(n int) ([]engine.Message, string, error) {
 		page := &feature.Call{Limit: n, After: c.After}
-		refs, err1 := feature.Cut(page, slices.Clone(all), func(r record) (core.Time, core.ID) { return r.At, r.Message })
+		refs, err1 := feature.Cut(page, slices.Clone(all), func(r record) (engine.Time, engine.ID) { return r.At, r.Message })
 		found, _, err2 := load(c, refs)
 		return found, page.Next, cmp.Or(err1, err2)
 	})
@@ -126,16 +126,16 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (SavedList, error)
 
 func save(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
 	if m, err := c.Engine.Message(c.Who, c.Room, c.Message); err != nil || m.Deleted {
-		return none, cmp.Or(err, error(core.ErrNotFound))
+		return none, cmp.Or(err, error(engine.ErrNotFound))
 	}
-	add := func(u *core.Update) error {
-		owner, key := core.OfUser(c.Who.User), c.Message.String()
+	add := func(u *engine.Update) error {
+		owner, key := engine.OfUser(c.Who.User), c.Message.String()
 		if _, found, err := records.Get(u, owner, key); err != nil || found {
 			return err
 		}
 		return records.Set(u, owner, key, record{c.Room, c.Message, u.Now()})
 	}
-	if err := c.Update(ctx, add); !errors.Is(err, core.ErrRecordLimit) {
+	if err := c.Update(ctx, add); !errors.Is(err, engine.ErrRecordLimit) {
 		return none, err
 	}
 	all, err1 := savedBy(c.Engine, c.Who.User)
@@ -150,17 +150,17 @@ func unsave(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 	return none, remove(ctx, c, c.Message)
 }
 
-func remove(ctx context.Context, c *feature.Call, messages ...core.ID) error {
-	return c.Update(ctx, func(u *core.Update) (err error) {
+func remove(ctx context.Context, c *feature.Call, messages ...engine.ID) error {
+	return c.Update(ctx, func(u *engine.Update) (err error) {
 		for _, id := range messages {
-			err = cmp.Or(err, records.Remove(u, core.OfUser(c.Who.User), id.String()))
+			err = cmp.Or(err, records.Remove(u, engine.OfUser(c.Who.User), id.String()))
 		}
 		return err
 	})
 }
 
-func openNotes(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
-	if err := c.Engine.MayContact(c.Who, []core.ID{c.Who.User}); err != nil && c.Engine.AppMode() { // guests have notes
+func openNotes(ctx context.Context, c *feature.Call, _ feature.None) (out engine.RoomView, err error) {
+	if err := c.Engine.MayContact(c.Who, []engine.ID{c.Who.User}); err != nil && c.Engine.AppMode() { // guests have notes
 		return out, err
 	}
 	id, receipt, err := rooms.OpenOwn(ctx, c.Engine, c.Who.User, rooms.Notes)

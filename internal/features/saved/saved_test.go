@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/saved"
@@ -20,7 +20,7 @@ func TestSavedMessages(t *testing.T) {
 	x.Shows(enginetest.As(x.Bob), "listSaved", "recipe", false)
 	notes := x.IDIn(x.Do(enginetest.As(x.Cyd), "openNotes", ""))
 	note := feature.Call{Who: x.Cyd, Room: notes, Message: x.AddPost(x.Cyd, notes, "milk").ID}
-	x.Refused(note, "saveMessage", "", core.CodeConflict)
+	x.Refused(note, "saveMessage", "", engine.CodeConflict)
 	x.Do(enginetest.As(x.Ann), "updateRoom", `{"private":true}`)
 	x.Shows(enginetest.As(x.Cyd), "listSaved", "recipe", false)
 	x.Do(note, "saveMessage", "")

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -20,7 +20,7 @@ const maxRooms = 30
 
 // New checks the scope that an administrator wants for a token of c.User, and adds the rooms to it.
 // It returns nil for an ordinary token.
-func New(c *feature.Call, s core.TokenScope, rooms []string) (*core.TokenScope, error) {
+func New(c *feature.Call, s engine.TokenScope, rooms []string) (*engine.TokenScope, error) {
 	if rooms != nil && len(rooms) == 0 || len(rooms) > maxRooms {
 		return nil, feature.Invalid("rooms", "malformed", fmt.Sprintf("name 1 to %d rooms, or leave rooms out", maxRooms))
 	}
@@ -31,7 +31,7 @@ func New(c *feature.Call, s core.TokenScope, rooms []string) (*core.TokenScope, 
 		}
 		s.Rooms = append(s.Rooms, room.ID)
 	}
-	slices.SortFunc(s.Rooms, core.ID.Compare)
+	slices.SortFunc(s.Rooms, engine.ID.Compare)
 	switch s.Rooms = slices.Compact(s.Rooms); {
 	case s.Backend:
 		return &s, mayIssueBackend(c, &s)
@@ -41,22 +41,22 @@ func New(c *feature.Call, s core.TokenScope, rooms []string) (*core.TokenScope, 
 	return nil, nil
 }
 
-func mayIssueBackend(c *feature.Call, s *core.TokenScope) error {
+func mayIssueBackend(c *feature.Call, s *engine.TokenScope) error {
 	switch {
 	case !c.Who.Operator:
-		return &core.Error{Code: core.CodeForbidden, Message: "only the operator creates backend tokens: run klatch admin token add --backend on a node"}
+		return &engine.Error{Code: engine.CodeForbidden, Message: "only the operator creates backend tokens: run klatch admin token add --backend on a node"}
 	case !c.Engine.AppMode():
-		return &core.Error{Code: core.CodeConflict, Message: "a backend token needs --app-mode on. Without app mode, leave out --backend: the ordinary token of a bot with the role admin manages users and rooms"}
+		return &engine.Error{Code: engine.CodeConflict, Message: "a backend token needs --app-mode on. Without app mode, leave out --backend: the ordinary token of a bot with the role admin manages users and rooms"}
 	case s.HasRooms():
 		return feature.Invalid("rooms", "malformed", "a backend token is for all rooms")
-	case c.Engine.Administers(&core.Identity{User: c.User}) != nil:
-		return &core.Error{Code: core.CodeConflict, Message: "a backend token needs an active bot with the role admin"}
+	case c.Engine.Administers(&engine.Identity{User: c.User}) != nil:
+		return &engine.Error{Code: engine.CodeConflict, Message: "a backend token needs an active bot with the role admin"}
 	}
 	return nil
 }
 
-// Text returns a scope as core.SignIn has it.
-func Text(s *core.TokenScope) string {
+// Text returns a scope as engine.SignIn has it.
+func Text(s *engine.TokenScope) string {
 	if s == nil {
 		return ""
 	}

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
@@ -59,8 +59,8 @@ func TestClassProtectsHandlerWithoutChecks(t *testing.T) {
 		{"admin", `{"backend":true}`, true, false, "[204 404 204 403 204]"},
 		{"admin", `{"backend":true,"read_only":true}`, true, false, "[204 403 403 403 204]"},
 	} {
-		n := enginetest.Open(t, core.Config{AppMode: strings.Contains(c.scope, "backend")})
-		h, err := api.New(api.Config{Engine: n.Facade(), Logger: slog.New(slog.DiscardHandler)})
+		n := enginetest.Open(t, engine.Config{AppMode: strings.Contains(c.scope, "backend")})
+		h, err := api.New(api.Config{Engine: n.Engine, Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -95,12 +95,12 @@ func TestClassProtectsHandlerWithoutChecks(t *testing.T) {
 
 // Released nodes must read these tokens in the same way, or refuse them.
 func TestScopeOnTheWire(t *testing.T) {
-	n := enginetest.Open(t, core.Config{})
+	n := enginetest.Open(t, engine.Config{})
 	room := n.AddRoom("tea", n.AddUser("ann"))
-	for scope, c := range map[string]core.Claims{
-		`{"read_only":true,"backend":true}`:   {Use: core.UseSession, Scope: &core.TokenScope{ReadOnly: true, Backend: true}},
-		`{"rooms":["` + room.String() + `"]}`: {Use: core.UseInvite, GuestRooms: []core.ID{room}},
-		`{"read_only":true}`:                  {Use: core.UsePassword, SecondStep: true},
+	for scope, c := range map[string]engine.Claims{
+		`{"read_only":true,"backend":true}`:   {Use: engine.UseSession, Scope: &engine.TokenScope{ReadOnly: true, Backend: true}},
+		`{"rooms":["` + room.String() + `"]}`: {Use: engine.UseInvite, GuestRooms: []engine.ID{room}},
+		`{"read_only":true}`:                  {Use: engine.UsePassword, SecondStep: true},
 	} {
 		c.Expires = n.Now().Add(time.Hour)
 		token := n.SignToken(c)
@@ -116,12 +116,12 @@ func TestScopeOnTheWire(t *testing.T) {
 }
 
 func TestAdmissionAllocatesNothing(t *testing.T) {
-	n := enginetest.Open(t, core.Config{})
+	n := enginetest.Open(t, engine.Config{})
 	who, ctx := n.AddAdmin("ann"), t.Context()
 	if allocs := testing.AllocsPerRun(100, func() {
 		_, err1 := feature.RoomRead.Admit(ctx, n.Engine, who)
 		_, err2 := feature.RoomWrite.Admit(ctx, n.Engine, who)
-		if err := core.FirstError(err1, err2, accounts.WithholdsAdmin(n.Engine, who.User, nil)); err != nil {
+		if err := engine.FirstError(err1, err2, accounts.WithholdsAdmin(n.Engine, who.User, nil)); err != nil {
 			t.Fatal(err)
 		}
 	}); allocs != 0 {

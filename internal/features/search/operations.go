@@ -7,16 +7,16 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // Feature declares the operations on the search index.
 var Feature = feature.Feature{Operations: []feature.Operation{
 	{ID: "search", Access: feature.RoomRead, Summary: "Find messages in your rooms, newest first; with in: or a backend token, in any room that you may read",
-		Method: "GET", Path: "/search", Costly: true, Paged: true, Params: params, Names: true, Errors: []core.Code{core.CodeUnavailable}, Handler: feature.Handle(finder(Messages))},
+		Method: "GET", Path: "/search", Costly: true, Paged: true, Params: params, Names: true, Errors: []engine.Code{engine.CodeUnavailable}, Handler: feature.Handle(finder(Messages))},
 	{ID: "adminSearch", Access: feature.AdminRead, Summary: "Find messages, newest first: in all rooms for the operator, else as search does",
-		Method: "GET", Path: "/admin/search", Paged: true, Params: params, Names: true, Errors: []core.Code{core.CodeUnavailable}, Handler: feature.Handle(finder(AdminSearch))},
+		Method: "GET", Path: "/admin/search", Paged: true, Params: params, Names: true, Errors: []engine.Code{engine.CodeUnavailable}, Handler: feature.Handle(finder(AdminSearch))},
 }}
 
 var params = []feature.Parameter{
@@ -28,8 +28,8 @@ var params = []feature.Parameter{
 }
 
 // finder returns the function of an operation that searches with find.
-func finder(find func(context.Context, *core.Engine, *core.Identity, SearchRequest) (core.SearchPage, error)) func(context.Context, *feature.Call, feature.None) (core.SearchPage, error) {
-	return func(ctx context.Context, c *feature.Call, _ feature.None) (out core.SearchPage, err error) {
+func finder(find func(context.Context, *engine.Engine, *engine.Identity, SearchRequest) (engine.SearchPage, error)) func(context.Context, *feature.Call, feature.None) (engine.SearchPage, error) {
+	return func(ctx context.Context, c *feature.Call, _ feature.None) (out engine.SearchPage, err error) {
 		r := SearchRequest{Text: c.Query.Get("q"), Limit: c.Limit, TimeZone: c.Query.Get("time_zone"), Language: c.Query.Get("language")}
 		if r.Cursor, err = feature.IDParameter(c.Query, "after"); err != nil {
 			return out, err

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/fold"
 )
 
@@ -15,7 +15,7 @@ func (r *SearchRequest) zone() (*time.Location, error) {
 			return zone, nil
 		}
 		if r.Zone == nil {
-			return nil, core.InvalidField("time_zone", "unknown", "time_zone must be a name such as Europe/Berlin or UTC")
+			return nil, engine.InvalidField("time_zone", "unknown", "time_zone must be a name such as Europe/Berlin or UTC")
 		}
 	}
 	if r.Zone == nil {
@@ -25,7 +25,7 @@ func (r *SearchRequest) zone() (*time.Location, error) {
 }
 
 // searchPeriod narrows a query to a period, or to what is before or after it.
-func searchPeriod(q *core.SearchQuery, p searchPart, now time.Time, zone *time.Location) error {
+func searchPeriod(q *engine.SearchQuery, p searchPart, now time.Time, zone *time.Location) error {
 	first, after, err := period(p, now.In(zone))
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func searchPeriod(q *core.SearchQuery, p searchPart, now time.Time, zone *time.L
 		if p.key == "before" {
 			end = from
 		}
-		if id := core.MakeID(max(1, core.StampAt(end)), 0); q.Before.IsZero() || id.Compare(q.Before) < 0 {
+		if id := engine.MakeID(max(1, engine.StampAt(end)), 0); q.Before.IsZero() || id.Compare(q.Before) < 0 {
 			q.Before = id
 		}
 	}
@@ -45,7 +45,7 @@ func searchPeriod(q *core.SearchQuery, p searchPart, now time.Time, zone *time.L
 		if p.key == "after" {
 			start = to
 		}
-		if id := core.MakeID(max(1, core.StampAt(start))-1, ^core.Origin(0)); id.Compare(q.After) > 0 {
+		if id := engine.MakeID(max(1, engine.StampAt(start))-1, ^engine.Origin(0)); id.Compare(q.After) > 0 {
 			q.After = id
 		}
 	}
@@ -79,7 +79,7 @@ func looksLikePeriod(text string) bool {
 	}
 	ymd, err := dateNumbers("", text)
 	if err != nil {
-		return core.AsError(err).Fields[0].Code == "ambiguous"
+		return engine.AsError(err).Fields[0].Code == "ambiguous"
 	}
 	return 1970 <= ymd[0] && ymd[0] < 2100
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/text/fold"
@@ -21,7 +21,7 @@ type SearchRequest struct {
 	// alternatives with OR, and filters such as from:NAME, in:ROOM, during:DAY and has:file.
 	// docs/use/search.md has the rules.
 	Text     string
-	Cursor   core.ID        // SearchPage.Next; zero: from the newest message
+	Cursor   engine.ID      // SearchPage.Next; zero: from the newest message
 	Limit    int            // 1 to MaxPage
 	TimeZone string         // in which days begin, such as Europe/Berlin
 	Zone     *time.Location // the same, if TimeZone is empty or unknown; nil: UTC
@@ -35,13 +35,13 @@ const (
 	maxSameName      = 200 // users among whom from: looks for a display name
 )
 
-func searchError(code, format string, args ...any) *core.Error {
-	return core.InvalidField("q", code, fmt.Sprintf(format, args...))
+func searchError(code, format string, args ...any) *engine.Error {
+	return engine.InvalidField("q", code, fmt.Sprintf(format, args...))
 }
 
 // parseSearch returns the parts of a search, without those in which nothing can be seen.
 func parseSearch(text string) ([]searchPart, error) {
-	if err := core.CheckText("q", strings.NewReplacer("\n", " ", "\r", " ", "\t", " ").Replace(text), 0, maxSearchText); err != nil {
+	if err := engine.CheckText("q", strings.NewReplacer("\n", " ", "\r", " ", "\t", " ").Replace(text), 0, maxSearchText); err != nil {
 		return nil, err
 	}
 	parts := slices.DeleteFunc(splitSearch(text), func(p searchPart) bool {
@@ -73,22 +73,22 @@ func parseSearch(text string) ([]searchPart, error) {
 
 // searchPlan makes a query of the parts of a search.
 type searchPlan struct {
-	e   *core.Engine
-	who *core.Identity
-	q   core.SearchQuery
+	e   *engine.Engine
+	who *engine.Identity
+	q   engine.SearchQuery
 
 	zone    *time.Location
-	public  bool      // in:*
-	leftOut []core.ID // rooms
+	public  bool        // in:*
+	leftOut []engine.ID // rooms
 }
 
 // searchQuery looks up what a search names, and checks the caller's right to it.
-func searchQuery(e *core.Engine, who *core.Identity, r *SearchRequest, parts []searchPart) (_ *core.SearchQuery, err error) {
-	s := &searchPlan{e: e, who: who, q: core.SearchQuery{Before: r.Cursor, Limit: r.Limit, Language: r.Language}}
+func searchQuery(e *engine.Engine, who *engine.Identity, r *SearchRequest, parts []searchPart) (_ *engine.SearchQuery, err error) {
+	s := &searchPlan{e: e, who: who, q: engine.SearchQuery{Before: r.Cursor, Limit: r.Limit, Language: r.Language}}
 	if s.zone, err = r.zone(); err != nil {
 		return nil, err
 	}
-	if err := core.ChargeWords(e, who, countWords(parts)); err != nil {
+	if err := engine.ChargeWords(e, who, countWords(parts)); err != nil {
 		return nil, err
 	}
 	for _, p := range parts {
@@ -96,7 +96,7 @@ func searchQuery(e *core.Engine, who *core.Identity, r *SearchRequest, parts []s
 			return nil, err
 		}
 	}
-	s.q.All = !slices.ContainsFunc(s.q.Words, func(w core.SearchWords) bool { return !w.Not })
+	s.q.All = !slices.ContainsFunc(s.q.Words, func(w engine.SearchWords) bool { return !w.Not })
 	if len(s.q.FromAny) == 1 {
 		s.q.From, s.q.FromAny = s.q.FromAny[0], nil
 	}
@@ -114,7 +114,7 @@ func countWords(parts []searchPart) (n int) {
 func (s *searchPlan) add(p searchPart) error {
 	switch p.key {
 	case "":
-		s.q.Words = append(s.q.Words, core.SearchWords{Text: p.text, Exact: p.quoted, Not: p.not, Or: p.or})
+		s.q.Words = append(s.q.Words, engine.SearchWords{Text: p.text, Exact: p.quoted, Not: p.not, Or: p.or})
 		return nil
 	case "has":
 		return s.addContent(p)
@@ -136,7 +136,7 @@ func (s *searchPlan) add(p searchPart) error {
 }
 
 func (s *searchPlan) addContent(p searchPart) error {
-	switch core.NormalName(p.text) {
+	switch engine.NormalName(p.text) {
 	case "link", "links":
 		s.q.Link, s.q.NoLink = s.q.Link || !p.not, s.q.NoLink || p.not
 	case "file", "files", "attachment":
@@ -148,42 +148,42 @@ func (s *searchPlan) addContent(p searchPart) error {
 }
 
 // user finds a user whom the caller may know: by ID, username or display name.
-func (s *searchPlan) user(text string) (core.ID, error) {
+func (s *searchPlan) user(text string) (engine.ID, error) {
 	ref := strings.TrimPrefix(strings.TrimSpace(text), "@")
-	if core.NormalName(ref) == "me" && !s.who.Operator {
+	if engine.NormalName(ref) == "me" && !s.who.Operator {
 		return s.who.User, nil
 	}
 	u, err := s.e.ShownUser(s.who, ref)
-	if !errors.Is(err, core.ErrNotFound) {
+	if !errors.Is(err, engine.ErrNotFound) {
 		return u.ID, err
 	}
 	users, err := s.namesakes(ref)
 	switch {
 	case err != nil:
-		return core.ID{}, err
+		return engine.ID{}, err
 	case len(users) == 0:
-		return core.ID{}, searchError("unknown", "there is no user %s", text)
+		return engine.ID{}, searchError("unknown", "there is no user %s", text)
 	case len(users) > 1:
-		return core.ID{}, searchError("ambiguous", "several people are called %s: write a username, such as @%s or @%s", ref, users[0].Username, users[1].Username)
+		return engine.ID{}, searchError("ambiguous", "several people are called %s: write a username, such as @%s or @%s", ref, users[0].Username, users[1].Username)
 	}
 	return users[0].ID, nil
 }
 
 // namesakes returns the users who have a display name, of those whom the caller may know.
-func (s *searchPlan) namesakes(name string) (users []core.User, err error) {
-	if core.CheckText("q", name, 1, core.MaxSearch) != nil {
+func (s *searchPlan) namesakes(name string) (users []engine.User, err error) {
+	if engine.CheckText("q", name, 1, engine.MaxSearch) != nil {
 		return nil, nil
 	}
 	if s.e.Restricted(s.who) {
 		users, err = people.FindPeopleOf(s.e, s.who, name, maxSameName)
 	} else {
-		var ids []core.ID
+		var ids []engine.ID
 		if ids, err = s.e.IDsNamed(name, maxSameName); err == nil {
 			users, err = s.e.UsersOf(ids)
 		}
 	}
 	words := nameindex.WordsOf(name)
-	return slices.DeleteFunc(users, func(u core.User) bool { return !slices.Equal(nameindex.WordsOf(u.DisplayName), words) }), err
+	return slices.DeleteFunc(users, func(u engine.User) bool { return !slices.Equal(nameindex.WordsOf(u.DisplayName), words) }), err
 }
 
 func (s *searchPlan) addRoom(p searchPart) error {
@@ -192,7 +192,7 @@ func (s *searchPlan) addRoom(p searchPart) error {
 		return nil
 	}
 	id, err := s.room(strings.TrimSpace(p.text))
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return searchError("unknown", "there is no room %s, or you may not see it", p.text)
 	}
 	if p.not {
@@ -205,52 +205,52 @@ func (s *searchPlan) addRoom(p searchPart) error {
 
 // room finds a room that the caller may read: by ID, name or title, or by the other member of a
 // direct room.
-func (s *searchPlan) room(text string) (core.ID, error) {
+func (s *searchPlan) room(text string) (engine.ID, error) {
 	if strings.HasPrefix(text, "@") && !s.who.Operator {
 		user, err := s.user(text)
 		if err != nil {
-			return core.ID{}, err
+			return engine.ID{}, err
 		}
-		pair := []core.ID{s.who.User, user}
-		slices.SortFunc(pair, core.ID.Compare)
+		pair := []engine.ID{s.who.User, user}
+		slices.SortFunc(pair, engine.ID.Compare)
 		id, err := searchedRoom(s.e, s.who, rooms.IDOfDirectRoom(pair).String())
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			return id, searchError("unknown", "you have no direct messages with %s; from:%s finds what they wrote elsewhere", text, text)
 		}
 		return id, err
 	}
 	text = strings.TrimPrefix(text, "#")
 	id, err := searchedRoom(s.e, s.who, text)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return s.roomTitled(text)
 	}
 	return id, err
 }
 
 // roomTitled finds a title among the caller's rooms, or else among the public ones.
-func (s *searchPlan) roomTitled(title string) (core.ID, error) {
-	for _, list := range []func(*core.Engine, *core.Identity) ([]core.ID, error){searchedRooms, readablePublicRooms} {
+func (s *searchPlan) roomTitled(title string) (engine.ID, error) {
+	for _, list := range []func(*engine.Engine, *engine.Identity) ([]engine.ID, error){searchedRooms, readablePublicRooms} {
 		ids, err := list(s.e, s.who)
 		if err != nil {
-			return core.ID{}, err
+			return engine.ID{}, err
 		}
-		rooms, err := core.Each(ids, s.e.Store().Room)
+		rooms, err := engine.Each(ids, s.e.Store().Room)
 		if err != nil {
-			return core.ID{}, err
+			return engine.ID{}, err
 		}
 		wanted := nameindex.Plain(title)
-		rooms = slices.DeleteFunc(rooms, func(r core.Room) bool { return r.Title == "" || nameindex.Plain(r.Title) != wanted })
+		rooms = slices.DeleteFunc(rooms, func(r engine.Room) bool { return r.Title == "" || nameindex.Plain(r.Title) != wanted })
 		if len(rooms) > 1 {
-			return core.ID{}, searchError("ambiguous", "several rooms are called %s: write a name, such as #%s or #%s", title, rooms[0].Name, rooms[1].Name)
+			return engine.ID{}, searchError("ambiguous", "several rooms are called %s: write a name, such as #%s or #%s", title, rooms[0].Name, rooms[1].Name)
 		}
 		if len(rooms) == 1 {
 			return rooms[0].ID, nil
 		}
 	}
-	return core.ID{}, core.ErrNotFound
+	return engine.ID{}, engine.ErrNotFound
 }
 
-func searchedRoom(e *core.Engine, who *core.Identity, ref string) (core.ID, error) {
+func searchedRoom(e *engine.Engine, who *engine.Identity, ref string) (engine.ID, error) {
 	if who.Operator {
 		id, err := e.FindRoom(ref)
 		if err == nil {
@@ -282,25 +282,25 @@ func (s *searchPlan) setRooms() error {
 		}
 		rooms = append(rooms, public...)
 	}
-	slices.SortFunc(rooms, core.ID.Compare)
-	s.q.Rooms = slices.DeleteFunc(slices.Compact(rooms), func(id core.ID) bool { return slices.Contains(s.leftOut, id) })
+	slices.SortFunc(rooms, engine.ID.Compare)
+	s.q.Rooms = slices.DeleteFunc(slices.Compact(rooms), func(id engine.ID) bool { return slices.Contains(s.leftOut, id) })
 	return nil
 }
 
 // readablePublicRooms lists the public rooms that a user may browse and read. The operator needs none.
-func readablePublicRooms(e *core.Engine, who *core.Identity) (ids []core.ID, err error) {
+func readablePublicRooms(e *engine.Engine, who *engine.Identity) (ids []engine.ID, err error) {
 	if who.Operator || e.Restricted(who) {
 		return nil, nil
 	}
 	for after := ""; ; {
-		rooms, next, err := e.Store().PublicRooms(after, core.MaxPage)
+		rooms, next, err := e.Store().PublicRooms(after, engine.MaxPage)
 		if err != nil {
 			return nil, err
 		}
 		for _, r := range rooms {
 			if _, err := e.Readable(who, r.ID); err == nil {
 				ids = append(ids, r.ID)
-			} else if !errors.Is(err, core.ErrNotFound) && !errors.Is(err, core.ErrForbidden) {
+			} else if !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrForbidden) {
 				return nil, err
 			}
 		}

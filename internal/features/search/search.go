@@ -5,21 +5,21 @@ package search
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // Messages finds messages in the rooms that the caller is in, or in those that the search names if
 // the caller may read them. The operator and backend tokens find messages in all rooms.
-func Messages(ctx context.Context, e *core.Engine, who *core.Identity, r SearchRequest) (core.SearchPage, error) {
+func Messages(ctx context.Context, e *engine.Engine, who *engine.Identity, r SearchRequest) (engine.SearchPage, error) {
 	parts, err := parseSearch(r.Text)
 	if err != nil {
-		return core.SearchPage{}, err
+		return engine.SearchPage{}, err
 	}
 	q, err := searchQuery(e, who, &r, parts)
 	if err != nil {
-		return core.SearchPage{}, err
+		return engine.SearchPage{}, err
 	}
 	page, err := e.Store().Search(ctx, q, who.User)
 	if n := pagesize.Fit(page.Items); n < len(page.Items) {
@@ -33,10 +33,10 @@ func Messages(ctx context.Context, e *core.Engine, who *core.Identity, r SearchR
 }
 
 // audited reads the room of each result, which puts it into the audit log.
-func audited(e *core.Engine, who *core.Identity, found []core.SearchResult) ([]core.SearchResult, error) {
+func audited(e *engine.Engine, who *engine.Identity, found []engine.SearchResult) ([]engine.SearchResult, error) {
 	shown := found[:0]
 	for _, m := range found {
-		if _, err := e.Readable(who, m.Room); core.IgnoreNotFound(err) != nil {
+		if _, err := e.Readable(who, m.Room); engine.IgnoreNotFound(err) != nil {
 			return nil, err
 		} else if err == nil {
 			shown = append(shown, m)
@@ -46,24 +46,24 @@ func audited(e *core.Engine, who *core.Identity, found []core.SearchResult) ([]c
 }
 
 // AdminSearch is Search for those who may manage the server.
-func AdminSearch(ctx context.Context, e *core.Engine, who *core.Identity, r SearchRequest) (core.SearchPage, error) {
+func AdminSearch(ctx context.Context, e *engine.Engine, who *engine.Identity, r SearchRequest) (engine.SearchPage, error) {
 	if err := e.Administers(who); err != nil {
-		return core.SearchPage{}, err
+		return engine.SearchPage{}, err
 	}
 	return Messages(ctx, e, who, r)
 }
 
 // searchedRooms lists the rooms in which a search looks that names none.
-func searchedRooms(e *core.Engine, who *core.Identity) (ids []core.ID, err error) {
+func searchedRooms(e *engine.Engine, who *engine.Identity) (ids []engine.ID, err error) {
 	const page = 1000
-	for after := (core.ID{}); ; after = ids[len(ids)-1] {
+	for after := (engine.ID{}); ; after = ids[len(ids)-1] {
 		before := len(ids)
 		if who.Operator || feature.IsBackend(e, who) {
-			var rooms []core.ID
+			var rooms []engine.ID
 			rooms, err = e.Store().Rooms(after, page)
 			ids = append(ids, rooms...)
 		} else {
-			var rooms []core.Membership
+			var rooms []engine.Membership
 			rooms, err = e.MembershipsOf(who, after, page)
 			for _, r := range rooms {
 				ids = append(ids, r.Room)

@@ -6,7 +6,7 @@ import (
 	"time"
 	_ "time/tzdata"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 func TestSplitSearch(t *testing.T) {
@@ -105,7 +105,7 @@ func TestSearchPeriod(t *testing.T) {
 		{"after", "soon", "malformed", ""},
 		{"before", "", "malformed", ""},
 	} {
-		q := &core.SearchQuery{}
+		q := &engine.SearchQuery{}
 		err := searchPeriod(q, searchPart{key: c.key, text: c.text}, now, zone)
 		from, to := "", ""
 		if !q.After.IsZero() {
@@ -115,7 +115,7 @@ func TestSearchPeriod(t *testing.T) {
 			to = q.Before.Time().Std().In(zone).Format("01-02T15 2006")
 		}
 		if err != nil {
-			from = core.AsError(err).Fields[0].Code
+			from = engine.AsError(err).Fields[0].Code
 		}
 		if from != c.from || to != c.to {
 			t.Errorf("%s:%s is from %s to %s (%v), want %s to %s", c.key, c.text, from, to, err, c.from, c.to)

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -22,16 +22,16 @@ type ConversationMarkers struct {
 
 // ConversationMarker is a new read marker.
 type ConversationMarker struct {
-	Room   core.ID `json:"room"`
-	ID     core.ID `json:"id"`
-	Thread bool    `json:"thread,omitempty"` // of the thread that has this reply, instead of the room
+	Room   engine.ID `json:"room"`
+	ID     engine.ID `json:"id"`
+	Thread bool      `json:"thread,omitempty"` // of the thread that has this reply, instead of the room
 }
 
 func readAll(ctx context.Context, c *feature.Call, in ConversationMarkers) (none feature.None, _ error) {
 	if len(in.Items) > maxMarkers {
 		return none, feature.Invalid("items", "too_long", fmt.Sprintf("send at most %d markers", maxMarkers))
 	}
-	if err := core.ChargeItems(c.Engine, c.Who, len(in.Items)); err != nil {
+	if err := engine.ChargeItems(c.Engine, c.Who, len(in.Items)); err != nil {
 		return none, err
 	}
 	ctx = context.WithoutCancel(ctx) // the page may be closed before the response
@@ -44,7 +44,7 @@ func readAll(ctx context.Context, c *feature.Call, in ConversationMarkers) (none
 			} else {
 				_, err = c.Engine.MoveMarker(ctx, c.Who, m.Room, m.ID, false)
 			}
-			if err != nil && core.Denied(err) {
+			if err != nil && engine.Denied(err) {
 				return nil
 			}
 			return err

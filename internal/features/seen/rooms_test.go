@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
@@ -13,33 +13,35 @@ import (
 // The counts of a room equal those of a plain list, whatever is seen, read or marked as unread.
 func TestRoomCountsAgainstAList(t *testing.T) {
 	s, rng := open(t), rand.New(rand.NewPCG(3, 4))
-	var ids []core.ID
-	var weights []core.Counts
+	var ids []engine.ID
+	var weights []engine.Counts
 	for i := range 200 {
-		who, n, weight := s.bob, core.NewMessage{Room: s.room, Body: "hello"}, core.Counts{Unread: 1}
+		who, n, weight := s.bob, engine.NewMessage{Room: s.room, Body: "hello"}, engine.Counts{Unread: 1}
 		kind := rng.IntN(10)
 		switch {
 		case kind < 3:
 			n.Body, weight.Mentions = []string{"@ada", "@room", "@ada @room"}[kind], 1
 		case kind == 3:
-			who, weight = s.ada, core.Counts{}
+			who, weight = s.ada, engine.Counts{}
 		case kind == 4 && i > 0:
-			n.Body, n.ReplyTo, n.ThreadOnly, weight = "@ada", ids[0], true, core.Counts{}
+			n.Body, n.ReplyTo, n.ThreadOnly, weight = "@ada", ids[0], true, engine.Counts{}
 		}
 		m, _, err := s.Post(t.Context(), who, n)
 		if s.must(m, err); kind == 5 && i > 0 {
 			s.must(s.Delete(t.Context(), who, s.room, m.ID))
-			weight = core.Counts{}
+			weight = engine.Counts{}
 		}
 		ids, weights = append(ids, m.ID), append(weights, weight)
 	}
-	setMark := func(id core.ID) {
-		s.must(s.Update(t.Context(), func(u *core.Update) error { return core.RoomMarks.Set(u, core.OfUser(s.ada.User), s.room.String(), id) }))
+	setMark := func(id engine.ID) {
+		s.must(s.Update(t.Context(), func(u *engine.Update) error {
+			return engine.RoomMarks.Set(u, engine.OfUser(s.ada.User), s.room.String(), id)
+		}))
 	}
 	left, marker, mark := slices.Clone(weights), -1, -1
-	sum := func(all []core.Counts) (c core.Counts) {
+	sum := func(all []engine.Counts) (c engine.Counts) {
 		for _, one := range all {
-			c = core.AddCounts(c, one)
+			c = engine.AddCounts(c, one)
 		}
 		return c
 	}
@@ -67,7 +69,7 @@ func TestRoomCountsAgainstAList(t *testing.T) {
 		if v.Unread != want.Unread || v.Mentions != want.Mentions || (v.ByMarker == nil) != (want == byMarker) || v.ByMarker != nil && *v.ByMarker != byMarker {
 			t.Fatalf("step %d: got %d, %d and %v by the marker; want %v and %v", step, v.Unread, v.Mentions, v.ByMarker, want, byMarker)
 		}
-		activity, err := inbox.SelectActivity(t.Context(), s.Engine, s.ada, "", core.MaxPage, inbox.ActivityOptions{Brief: true})
+		activity, err := inbox.SelectActivity(t.Context(), s.Engine, s.ada, "", engine.MaxPage, inbox.ActivityOptions{Brief: true})
 		s.must(activity, err)
 		if listed := slices.DeleteFunc(activity.Items, func(e inbox.ActivityEntry) bool { return !e.Unread || e.Message.ThreadOnly }); len(listed) != want.Mentions {
 			t.Fatalf("step %d: the activity has %d unread mentions, want %d", step, len(listed), want.Mentions)
@@ -77,13 +79,13 @@ func TestRoomCountsAgainstAList(t *testing.T) {
 
 func TestReadingMovesTheMark(t *testing.T) {
 	s := open(t)
-	var ids []core.ID
+	var ids []engine.ID
 	for range 4 {
 		ids = append(ids, s.AddPost(s.bob, s.room, "hello").ID)
 	}
 	s.must(s.MarkRead(t.Context(), s.ada, s.room, ids[3]))
-	s.must(s.Update(t.Context(), func(u *core.Update) error {
-		return core.RoomMarks.Set(u, core.OfUser(s.ada.User), s.room.String(), ids[1])
+	s.must(s.Update(t.Context(), func(u *engine.Update) error {
+		return engine.RoomMarks.Set(u, engine.OfUser(s.ada.User), s.room.String(), ids[1])
 	}))
 	for i, want := range []int{2, 2, 1, 0} {
 		s.must(s.MarkRead(t.Context(), s.ada, s.room, ids[i]))

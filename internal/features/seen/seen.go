@@ -24,7 +24,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -35,25 +35,25 @@ const (
 )
 
 // The key is that of keyOf.
-var records = core.RecordType[record]{
+var records = engine.RecordType[record]{
 	Name: "seen.conversation", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room, lifecycle.WeakMessage}, Personal: true,
 	Refs: lifecycle.Refs{"ranges.after": lifecycle.Marker, "ranges.through": lifecycle.Marker, "mark": lifecycle.Marker},
 }
 
 type record struct {
-	Ranges ranges    `json:"ranges,omitempty"`
-	Mark   core.ID   `json:"mark,omitzero"`
-	ByHand bool      `json:"by_hand,omitempty"` // the mark also applies to replies that were read in the room
-	At     core.Time `json:"at"`
+	Ranges ranges      `json:"ranges,omitempty"`
+	Mark   engine.ID   `json:"mark,omitzero"`
+	ByHand bool        `json:"by_hand,omitempty"` // the mark also applies to replies that were read in the room
+	At     engine.Time `json:"at"`
 
-	roomMark core.ID // see Set.AddRoomMarks
+	roomMark engine.ID // see Set.AddRoomMarks
 }
 
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "seen", Summary: "messages that were seen out of order",
 	Records:      lifecycle.List(records),
-	PersonalData: func(_ context.Context, e *core.Engine, user core.ID) (any, error) { return statesOf(e, user) },
+	PersonalData: func(_ context.Context, e *engine.Engine, user engine.ID) (any, error) { return statesOf(e, user) },
 	Operations: []feature.Operation{{
 		ID: "listSeen", Access: feature.Account, Summary: "List what you have seen beyond your read markers, and the threads that you have marked as unread",
 		Method: "GET", Path: "/me/seen", Handler: feature.Handle(list),
@@ -67,17 +67,17 @@ var Feature = feature.Feature{
 		Method: "POST", Path: "/me/read", Example: `{"items":[]}`, Handler: feature.Handle(readAll),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(core.Prompt, noticeType, "The user has seen messages out of order or marked a thread as unread, on any device", records,
-			func(r core.Record[record], _ bool) *SeenChanged { return &SeenChanged{noticeType, stateOf(r)} }),
+		feature.Notify(engine.Prompt, noticeType, "The user has seen messages out of order or marked a thread as unread, on any device", records,
+			func(r engine.Record[record], _ bool) *SeenChanged { return &SeenChanged{noticeType, stateOf(r)} }),
 	},
 }
 
 // SeenState is what a user has seen of a room or thread, apart from their marker.
 type SeenState struct {
-	Room     core.ID     `json:"room"`
-	Thread   core.ID     `json:"thread,omitzero"`     // its root; absent for the room's timeline
+	Room     engine.ID   `json:"room"`
+	Thread   engine.ID   `json:"thread,omitzero"`     // its root; absent for the room's timeline
 	Ranges   []SeenRange `json:"ranges"`              // oldest first
-	ReadUpTo core.ID     `json:"read_up_to,omitzero"` // of a thread: the replies after it are unread, wherever the marker is
+	ReadUpTo engine.ID   `json:"read_up_to,omitzero"` // of a thread: the replies after it are unread, wherever the marker is
 }
 
 // SeenChanged has the present state of a room or thread.
@@ -94,24 +94,24 @@ type SeenList struct {
 
 // SeenChange changes what the user has seen. Ranges that their marker has passed are removed.
 type SeenChange struct {
-	Thread core.ID `json:"thread,omitzero"` // its root; absent for the room's timeline
+	Thread engine.ID `json:"thread,omitzero"` // its root; absent for the room's timeline
 	// UnreadAfter forgets the ranges that end after this id, and marks a thread as unread from there.
 	// For a room, also set its preference read_up_to.
-	UnreadAfter core.ID `json:"unread_after,omitzero"`
+	UnreadAfter engine.ID `json:"unread_after,omitzero"`
 	// Keep lets the replies after a thread's marker stay unread although the user replies.
 	Keep   bool        `json:"keep,omitempty"`
 	Ranges []SeenRange `json:"ranges,omitempty"` // to add, at most 32
 }
 
-func keyOf(room, root core.ID) string {
+func keyOf(room, root engine.ID) string {
 	if root.IsZero() {
 		return room.String()
 	}
 	return room.String() + "/" + root.String()
 }
 
-func stateOf(r core.Record[record]) SeenState {
-	ref, _ := core.ParseThreadKey(r.Key) // a room's key has no root
+func stateOf(r engine.Record[record]) SeenState {
+	ref, _ := engine.ParseThreadKey(r.Key) // a room's key has no root
 	return SeenState{ref.Room, ref.Message, append([]SeenRange{}, r.Value.Ranges...), r.Value.Mark}
 }
 
@@ -123,8 +123,8 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (SeenList, error) 
 	return l, err
 }
 
-func statesOf(e *core.Engine, user core.ID) (SeenList, error) {
-	all, err := records.List(e.Store(), core.OfUser(user))
+func statesOf(e *engine.Engine, user engine.ID) (SeenList, error) {
+	all, err := records.List(e.Store(), engine.OfUser(user))
 	l := SeenList{Items: []SeenState{}}
 	for _, r := range all {
 		l.Items = append(l.Items, stateOf(r))
@@ -137,7 +137,7 @@ func (in *SeenChange) validate() error {
 		return feature.Invalid("ranges", "too_long", fmt.Sprintf("send at most %d ranges", maxRanges))
 	}
 	for _, r := range in.Ranges {
-		if r.After.IsZero() || r.Through.Compare(r.After) <= 0 || r.Count < 0 || r.Count > core.UnreadLimit {
+		if r.After.IsZero() || r.Through.Compare(r.After) <= 0 || r.Count < 0 || r.Count > engine.UnreadLimit {
 			return feature.Invalid("ranges", "malformed", "a range needs after, a greater id as through, and a count from 0 to 100")
 		}
 	}
@@ -145,7 +145,7 @@ func (in *SeenChange) validate() error {
 }
 
 func change(ctx context.Context, c *feature.Call, in SeenChange) (none feature.None, err error) {
-	if _, _, err = c.Engine.Enter(c.Who, c.Room, core.ActSignal); err == nil {
+	if _, _, err = c.Engine.Enter(c.Who, c.Room, engine.ActSignal); err == nil {
 		err = in.validate()
 	}
 	if err != nil {
@@ -153,7 +153,7 @@ func change(ctx context.Context, c *feature.Call, in SeenChange) (none feature.N
 	}
 	marker, end, err := position(c.Engine, c.Who, c.Room, in.Thread)
 	if err == nil && in.Keep && !in.Thread.IsZero() { // the replies may have been read in the room
-		var kept core.ThreadState
+		var kept engine.ThreadState
 		kept, err = Set{{Room: c.Room, Message: in.Thread}: {Mark: marker}}.threadState(c.Engine, c.Who, c.Room, in.Thread)
 		in.Keep = kept.Unread > 0
 	}
@@ -173,18 +173,18 @@ func change(ctx context.Context, c *feature.Call, in SeenChange) (none feature.N
 }
 
 // position returns how far the user has read. end is the newest reply by others, so a room has none.
-func position(e *core.Engine, who *core.Identity, room, root core.ID) (marker, end core.ID, err error) {
+func position(e *engine.Engine, who *engine.Identity, room, root engine.ID) (marker, end engine.ID, err error) {
 	if root.IsZero() {
 		marker, err1 := e.ReadMarker(room, who.User)
-		mark, _, err2 := core.RoomMarks.Get(e.Store(), core.OfUser(who.User), room.String())
-		return cmp.Or(mark, marker), end, core.FirstError(err1, err2)
+		mark, _, err2 := engine.RoomMarks.Get(e.Store(), engine.OfUser(who.User), room.String())
+		return cmp.Or(mark, marker), end, engine.FirstError(err1, err2)
 	}
 	state, err := e.ThreadState(who, room, root)
 	if err != nil {
 		return marker, end, err
 	}
 	steps := 0
-	err = e.Store().LiveReplies(room, root, func(reply core.Reply) bool {
+	err = e.Store().LiveReplies(room, root, func(reply engine.Reply) bool {
 		if steps++; reply.User != who.User || steps == replySteps {
 			end = reply.ID
 		}
@@ -194,17 +194,17 @@ func position(e *core.Engine, who *core.Identity, room, root core.ID) (marker, e
 }
 
 // trim removes a mark that no reply follows, and the ranges that are read anyway.
-func (r *record) trim(marker, end core.ID) {
+func (r *record) trim(marker, end engine.ID) {
 	if r.Mark.Compare(end) >= 0 {
-		r.Mark, r.ByHand = core.ID{}, false
+		r.Mark, r.ByHand = engine.ID{}, false
 	}
 	r.Ranges = r.Ranges.beyond(cmp.Or(r.Mark, marker))
 }
 
 // update changes a record, and removes it if it is empty then.
-func update(ctx context.Context, e *core.Engine, user core.ID, key string, edit func(*record)) (core.Receipt, error) {
-	owner := core.OfUser(user)
-	return e.Update(ctx, func(u *core.Update) error {
+func update(ctx context.Context, e *engine.Engine, user engine.ID, key string, edit func(*record)) (engine.Receipt, error) {
+	owner := engine.OfUser(user)
+	return e.Update(ctx, func(u *engine.Update) error {
 		r, found, err := records.Get(u, owner, key)
 		if err != nil {
 			return err
@@ -215,14 +215,14 @@ func update(ctx context.Context, e *core.Engine, user core.ID, key string, edit 
 		if r.At = u.Now(); !found {
 			err = evict(u, owner)
 		}
-		return core.FirstError(err, records.Set(u, owner, key, r))
+		return engine.FirstError(err, records.Set(u, owner, key, r))
 	})
 }
 
 // evict makes room for a record: the oldest goes, and one with a mark only if all have one.
-func evict(u *core.Update, owner core.RecordOwner) error {
+func evict(u *engine.Update, owner engine.RecordOwner) error {
 	all, err := records.List(u, owner)
-	slices.SortFunc(all, func(a, b core.Record[record]) int {
+	slices.SortFunc(all, func(a, b engine.Record[record]) int {
 		if a.Value.Mark.IsZero() != b.Value.Mark.IsZero() {
 			return a.Value.Mark.Compare(b.Value.Mark)
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/features/seen"
@@ -16,13 +16,13 @@ import (
 type site struct {
 	*enginetest.Node
 	t        *testing.T
-	ada, bob *core.Identity
-	room     core.ID
+	ada, bob *engine.Identity
+	room     engine.ID
 }
 
 func open(t *testing.T) *site {
 	t.Parallel()
-	s := &site{Node: enginetest.Open(t, core.Config{}), t: t}
+	s := &site{Node: enginetest.Open(t, engine.Config{}), t: t}
 	s.ada, s.bob = s.AddUser("ada"), s.AddUser("bob")
 	s.room = s.AddRoom("coffee", s.ada, s.bob)
 	return s
@@ -49,9 +49,9 @@ func (s *site) states() []seen.SeenState {
 }
 
 // mentions posts in a thread or, without a root, in the room.
-func (s *site) mentions(who *core.Identity, root core.ID, n int) (ids []core.ID) {
+func (s *site) mentions(who *engine.Identity, root engine.ID, n int) (ids []engine.ID) {
 	for range n {
-		m, _, err := s.Post(s.t.Context(), who, core.NewMessage{Room: s.room, Body: "@ada", ReplyTo: root, ThreadOnly: !root.IsZero()})
+		m, _, err := s.Post(s.t.Context(), who, engine.NewMessage{Room: s.room, Body: "@ada", ReplyTo: root, ThreadOnly: !root.IsZero()})
 		s.must(m, err)
 		ids = append(ids, m.ID)
 	}
@@ -59,11 +59,11 @@ func (s *site) mentions(who *core.Identity, root core.ID, n int) (ids []core.ID)
 }
 
 // unread checks ada's activity, and the counts of a thread.
-func (s *site) unread(root core.ID, want ...core.ID) {
+func (s *site) unread(root engine.ID, want ...engine.ID) {
 	s.t.Helper()
 	a, err := inbox.ListActivity(s.t.Context(), s.Engine, s.ada, "", 200)
 	s.must(a, err)
-	var got []core.ID
+	var got []engine.ID
 	for _, e := range slices.Backward(a.Items) {
 		if e.Kind == "mention" && e.Unread {
 			got = append(got, e.Message.ID)
@@ -80,23 +80,23 @@ func (s *site) unread(root core.ID, want ...core.ID) {
 	}
 }
 
-func span(after, through core.ID) []seen.SeenRange {
+func span(after, through engine.ID) []seen.SeenRange {
 	return []seen.SeenRange{{After: after, Through: through, Count: 100}}
 }
 
 func TestRangesAgainstASet(t *testing.T) {
 	s, rng := open(t), rand.New(rand.NewPCG(1, 2))
-	ids := s.mentions(s.bob, core.ID{}, 60)
+	ids := s.mentions(s.bob, engine.ID{}, 60)
 	left := slices.Clone(ids)
 	for range 30 {
 		from := rng.IntN(55)
 		run := ids[from+1 : from+2+rng.IntN(4)]
 		s.must(s.mark(seen.SeenChange{Ranges: span(ids[from], run[len(run)-1])}))
-		left = slices.DeleteFunc(left, func(id core.ID) bool { return slices.Contains(run, id) })
-		s.unread(core.ID{}, left...)
+		left = slices.DeleteFunc(left, func(id engine.ID) bool { return slices.Contains(run, id) })
+		s.unread(engine.ID{}, left...)
 	}
 	s.must(s.MarkRead(t.Context(), s.ada, s.room, ids[59]))
-	s.unread(core.ID{})
+	s.unread(engine.ID{})
 	if s.must(s.mark(seen.SeenChange{})); len(s.states()) > 0 {
 		t.Errorf("ranges behind the marker stay: %v", s.states())
 	}
@@ -128,7 +128,7 @@ func TestThreadMark(t *testing.T) {
 
 func TestBounds(t *testing.T) {
 	s := open(t)
-	ids := s.mentions(s.bob, core.ID{}, 80)
+	ids := s.mentions(s.bob, engine.ID{}, 80)
 	for i := 0; i < len(ids); i += 2 {
 		s.must(s.mark(seen.SeenChange{Ranges: span(ids[i], ids[i+1])}))
 	}

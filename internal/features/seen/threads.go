@@ -4,59 +4,59 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // replySteps is how many of its newest replies the counts of a thread cover, as in the core.
 const replySteps = 1000
 
-// Set is all that one user has seen apart from their markers. It corrects what a core.ThreadReader reads.
-type Set map[core.MessageRef]record
+// Set is all that one user has seen apart from their markers. It corrects what a engine.ThreadReader reads.
+type Set map[engine.MessageRef]record
 
 // Load reads the set of a user.
-func Load(from core.Reader, user core.ID) (Set, error) {
-	all, err := records.List(from, core.OfUser(user))
+func Load(from engine.Reader, user engine.ID) (Set, error) {
+	all, err := records.List(from, engine.OfUser(user))
 	s := Set{}
 	for _, r := range all {
-		ref, _ := core.ParseThreadKey(r.Key)
+		ref, _ := engine.ParseThreadKey(r.Key)
 		s[ref] = r.Value
 	}
 	return s, err
 }
 
 // AddRoomMarks lets IsUnread follow the rooms that a user has marked as unread.
-func (s Set) AddRoomMarks(from core.Reader, user core.ID) error {
-	marks, err := core.RoomMarks.List(from, core.OfUser(user))
+func (s Set) AddRoomMarks(from engine.Reader, user engine.ID) error {
+	marks, err := engine.RoomMarks.List(from, engine.OfUser(user))
 	for _, m := range marks {
-		room, _ := core.ParseID(m.Key)
-		r := s[core.MessageRef{Room: room}]
+		room, _ := engine.ParseID(m.Key)
+		r := s[engine.MessageRef{Room: room}]
 		r.roomMark = m.Value
-		s[core.MessageRef{Room: room}] = r
+		s[engine.MessageRef{Room: room}] = r
 	}
 	return err
 }
 
 // IsMarked reports whether a message follows the mark of its room.
-func (s Set) IsMarked(room, message core.ID) bool {
-	mark := s[core.MessageRef{Room: room}].roomMark
+func (s Set) IsMarked(room, message engine.ID) bool {
+	mark := s[engine.MessageRef{Room: room}].roomMark
 	return !mark.IsZero() && mark.Compare(message) < 0 && !message.Origin().Imported()
 }
 
 // IsUnread reports whether a message of another user is unread. upTo is Seen of its thread's Scan.
-func (s Set) IsUnread(r *core.ThreadReader, m *core.Message, upTo core.ID) bool {
-	own := s[core.MessageRef{Room: r.Room.ID, Message: m.ReplyTo}]
+func (s Set) IsUnread(r *engine.ThreadReader, m *engine.Message, upTo engine.ID) bool {
+	own := s[engine.MessageRef{Room: r.Room.ID, Message: m.ReplyTo}]
 	if m.ReplyTo.IsZero() && s.IsMarked(r.Room.ID, m.ID) {
 		return !own.Ranges.has(m.ID)
 	}
 	onlyThread := m.ThreadOnly || own.ByHand
-	return r.IsUnread(m.ID, onlyThread, upTo) && !own.Ranges.has(m.ID) && (onlyThread || !s[core.MessageRef{Room: r.Room.ID}].Ranges.has(m.ID))
+	return r.IsUnread(m.ID, onlyThread, upTo) && !own.Ranges.has(m.ID) && (onlyThread || !s[engine.MessageRef{Room: r.Room.ID}].Ranges.has(m.ID))
 }
 
 // Scan reads the unread replies of a thread.
-func (s Set) Scan(r *core.ThreadReader, root core.ID) (core.ThreadScan, error) {
+func (s Set) Scan(r *engine.ThreadReader, root engine.ID) (engine.ThreadScan, error) {
 	scan, err := r.Scan(root)
-	own, found := s[core.MessageRef{Room: r.Room.ID, Message: root}]
-	_, inRoom := s[core.MessageRef{Room: r.Room.ID}]
+	own, found := s[engine.MessageRef{Room: r.Room.ID, Message: root}]
+	_, inRoom := s[engine.MessageRef{Room: r.Room.ID}]
 	if err != nil || !found && (!inRoom || scan.Unread == scan.OnlyHere.Unread) {
 		return scan, err
 	}
@@ -67,17 +67,17 @@ func (s Set) Scan(r *core.ThreadReader, root core.ID) (core.ThreadScan, error) {
 	if err != nil {
 		return scan, err
 	}
-	var all, onlyHere core.Counts
+	var all, onlyHere engine.Counts
 	steps := 0
-	err = r.Replies(root, func(reply core.Reply) bool {
-		m := core.Message{ID: reply.ID, ReplyTo: root, ThreadOnly: reply.ThreadOnly, Mentions: reply.Mentions, Everyone: slices.Contains(reply.Mentions, core.ID{})}
-		one := core.Counts{Unread: 1}
+	err = r.Replies(root, func(reply engine.Reply) bool {
+		m := engine.Message{ID: reply.ID, ReplyTo: root, ThreadOnly: reply.ThreadOnly, Mentions: reply.Mentions, Everyone: slices.Contains(reply.Mentions, engine.ID{})}
+		one := engine.Counts{Unread: 1}
 		if r.IsMentioned(&m) {
 			one.Mentions = 1
 		}
 		if reply.User != r.User && !blocked.Has(reply.User) && (scan.Following || one.Mentions > 0) && s.IsUnread(r, &m, scan.Seen) {
-			if all = core.AddCounts(all, one); reply.ThreadOnly {
-				onlyHere = core.AddCounts(onlyHere, one)
+			if all = engine.AddCounts(all, one); reply.ThreadOnly {
+				onlyHere = engine.AddCounts(onlyHere, one)
 			}
 		}
 		steps++
@@ -90,7 +90,7 @@ func (s Set) Scan(r *core.ThreadReader, root core.ID) (core.ThreadScan, error) {
 }
 
 // ThreadState returns a thread of one of the caller's rooms as they see it.
-func ThreadState(e *core.Engine, who *core.Identity, room, root core.ID) (core.ThreadState, error) {
+func ThreadState(e *engine.Engine, who *engine.Identity, room, root engine.ID) (engine.ThreadState, error) {
 	state, err := e.ThreadState(who, room, root)
 	if err != nil {
 		return state, err
@@ -102,7 +102,7 @@ func ThreadState(e *core.Engine, who *core.Identity, room, root core.ID) (core.T
 	return s.threadState(e, who, room, root)
 }
 
-func (s Set) threadState(e *core.Engine, who *core.Identity, room, root core.ID) (state core.ThreadState, err error) {
+func (s Set) threadState(e *engine.Engine, who *engine.Identity, room, root engine.ID) (state engine.ThreadState, err error) {
 	in, err := e.Store().Room(room)
 	if err != nil {
 		return state, err
@@ -117,17 +117,17 @@ func (s Set) threadState(e *core.Engine, who *core.Identity, room, root core.ID)
 
 // ReadThread moves the caller's marker of a thread forward to one of its replies, also if they have marked
 // the thread as unread.
-func ReadThread(ctx context.Context, e *core.Engine, who *core.Identity, room, reply core.ID) (core.Receipt, error) {
+func ReadThread(ctx context.Context, e *engine.Engine, who *engine.Identity, room, reply engine.ID) (engine.Receipt, error) {
 	receipt, err := e.ReadThread(ctx, who, room, reply)
 	if err != nil {
 		return receipt, err
 	}
-	m, err := e.Store().Message(room, reply, core.ID{})
+	m, err := e.Store().Message(room, reply, engine.ID{})
 	if err != nil {
 		return receipt, err
 	}
 	key := keyOf(room, m.ReplyTo)
-	if _, found, err := records.Get(e.Store(), core.OfUser(who.User), key); err != nil || !found {
+	if _, found, err := records.Get(e.Store(), engine.OfUser(who.User), key); err != nil || !found {
 		return receipt, err
 	}
 	marker, end, err := position(e, who, room, m.ReplyTo)

@@ -4,23 +4,23 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // PostUnattended posts for a user who is not at a screen, as a schedule or an assistant does. Unlike their
 // own posts, it marks nothing as read.
-func PostUnattended(ctx context.Context, e *core.Engine, who *core.Identity, n core.NewMessage) (core.Message, core.Receipt, error) {
-	ctx = core.Unattended(ctx)
+func PostUnattended(ctx context.Context, e *engine.Engine, who *engine.Identity, n engine.NewMessage) (engine.Message, engine.Receipt, error) {
+	ctx = engine.Unattended(ctx)
 	if n.ReplyTo.IsZero() {
 		return e.Post(ctx, who, n)
 	}
 	before, err := scanOwn(e, who.User, n.Room, n.ReplyTo)
 	if err != nil {
-		return core.Message{}, core.Receipt{}, err
+		return engine.Message{}, engine.Receipt{}, err
 	}
 	if before.Unread > 0 { // first, because a crash may follow the post
 		if err := keep(ctx, e, who.User, n, before.Seen); err != nil {
-			return core.Message{}, core.Receipt{}, err
+			return engine.Message{}, engine.Receipt{}, err
 		}
 	}
 	m, receipt, err := e.Post(ctx, who, n)
@@ -35,26 +35,26 @@ func PostUnattended(ctx context.Context, e *core.Engine, who *core.Identity, n c
 }
 
 // scanOwn reads a thread of a user's room. It finds nothing in another room, where the post is refused.
-func scanOwn(e *core.Engine, user, id, root core.ID) (core.ThreadScan, error) {
+func scanOwn(e *engine.Engine, user, id, root engine.ID) (engine.ThreadScan, error) {
 	role, err := e.Store().Role(id, user)
-	if err != nil || role == core.RoleNone {
-		return core.ThreadScan{}, core.IgnoreNotFound(err)
+	if err != nil || role == engine.RoleNone {
+		return engine.ThreadScan{}, engine.IgnoreNotFound(err)
 	}
 	room, err := e.Store().Room(id)
 	if err != nil {
-		return core.ThreadScan{}, core.IgnoreNotFound(err)
+		return engine.ThreadScan{}, engine.IgnoreNotFound(err)
 	}
 	reader, err := e.NewThreadReader(user, room)
 	if err != nil {
-		return core.ThreadScan{}, err
+		return engine.ThreadScan{}, err
 	}
 	return reader.Scan(root)
 }
 
 // hasReplyBetween reports whether another user has replied after an ID, and before a reply.
-func hasReplyBetween(e *core.Engine, own *core.Message, after core.ID) (bool, error) {
+func hasReplyBetween(e *engine.Engine, own *engine.Message, after engine.ID) (bool, error) {
 	found := false
-	err := e.Store().LiveReplies(own.Room, own.ReplyTo, func(reply core.Reply) bool {
+	err := e.Store().LiveReplies(own.Room, own.ReplyTo, func(reply engine.Reply) bool {
 		if reply.ID.Compare(after) <= 0 {
 			return false
 		}
@@ -65,7 +65,7 @@ func hasReplyBetween(e *core.Engine, own *core.Message, after core.ID) (bool, er
 }
 
 // keep lets the replies after an ID stay unread in the thread of a post, unless it has a mark already.
-func keep(ctx context.Context, e *core.Engine, user core.ID, n core.NewMessage, after core.ID) error {
+func keep(ctx context.Context, e *engine.Engine, user engine.ID, n engine.NewMessage, after engine.ID) error {
 	_, err := update(ctx, e, user, keyOf(n.Room, n.ReplyTo), func(r *record) {
 		r.Mark = cmp.Or(r.Mark, after, n.ReplyTo)
 	})

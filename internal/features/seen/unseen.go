@@ -1,34 +1,34 @@
 package seen
 
-import "github.com/klatch-chat/klatch/internal/core"
+import "github.com/klatch-chat/klatch/engine"
 
-// ConcernOf is core.Engine.ConcernOf, in which Unread says that the user has not seen the message. A message
+// ConcernOf is engine.Engine.ConcernOf, in which Unread says that the user has not seen the message. A message
 // in a range is seen, and so is one that they have marked as unread. A reply that a mark keeps is not.
-func ConcernOf(e *core.Engine, user core.ID, room core.Room, m *core.Message) (core.Concern, error) {
+func ConcernOf(e *engine.Engine, user engine.ID, room engine.Room, m *engine.Message) (engine.Concern, error) {
 	c, err := e.ConcernOf(user, room, m)
-	if err != nil || c == (core.Concern{}) {
+	if err != nil || c == (engine.Concern{}) {
 		return c, err
 	}
 	if !m.ReplyTo.IsZero() {
 		c.Unread, err = isUnseenInThread(e, user, room, m, c.Unread)
 		if err != nil {
-			return core.Concern{}, err
+			return engine.Concern{}, err
 		}
 	}
 	if !c.Unread || m.ThreadOnly {
 		return c, nil
 	}
-	timeline, _, err := records.Get(e.Store(), core.OfUser(user), keyOf(room.ID, core.ID{}))
+	timeline, _, err := records.Get(e.Store(), engine.OfUser(user), keyOf(room.ID, engine.ID{}))
 	if err != nil {
-		return core.Concern{}, err
+		return engine.Concern{}, err
 	}
 	c.Unread = !timeline.Ranges.has(m.ID)
 	return c, nil
 }
 
 // isUnseenInThread corrects what the markers say of a reply by the record of its thread.
-func isUnseenInThread(e *core.Engine, user core.ID, room core.Room, m *core.Message, byMarkers bool) (bool, error) {
-	thread, _, err := records.Get(e.Store(), core.OfUser(user), keyOf(room.ID, m.ReplyTo))
+func isUnseenInThread(e *engine.Engine, user engine.ID, room engine.Room, m *engine.Message, byMarkers bool) (bool, error) {
+	thread, _, err := records.Get(e.Store(), engine.OfUser(user), keyOf(room.ID, m.ReplyTo))
 	if err != nil || thread.Ranges.has(m.ID) {
 		return false, err
 	}

@@ -5,7 +5,7 @@ import (
 	"crypto/rand"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/digest"
@@ -21,11 +21,11 @@ const confirmationLifetime = 24 * time.Hour
 
 type pendingAddress struct {
 	email.Address
-	CodeHash string    `json:"code_hash"`
-	Expires  core.Time `json:"expires_at"`
+	CodeHash string      `json:"code_hash"`
+	Expires  engine.Time `json:"expires_at"`
 }
 
-var pending = core.RecordType[pendingAddress]{Name: "email.pending", Owner: lifecycle.User, Personal: true, Withheld: []string{"code_hash"}}
+var pending = engine.RecordType[pendingAddress]{Name: "email.pending", Owner: lifecycle.User, Personal: true, Withheld: []string{"code_hash"}}
 
 // OwnAccount is what only its user sees of an account.
 type OwnAccount struct {
@@ -52,28 +52,28 @@ func show(_ context.Context, c *feature.Call, _ feature.None) (out OwnAccount, _
 	var err4, err5 error
 	out.Forbidden, err4 = forbidden(c)
 	out.MailDomains, err5 = allowedDomains(c.Engine.Store())
-	return out, core.FirstError(err1, err2, err3, err4, err5)
+	return out, engine.FirstError(err1, err2, err3, err4, err5)
 }
 
 func changeEmail(ctx context.Context, c *feature.Call, in email.NewEmail) (none feature.None, _ error) {
 	to, err1 := in.Parse()
 	m, err2 := email.MailerOf(c.Engine)
 	me, err3 := c.Engine.Store().User(c.Who.User)
-	if err := core.FirstError(mayChange(c), err1, err2, err3, allowAddress(c.Engine.Store(), c.Who.User, to)); err != nil {
+	if err := engine.FirstError(mayChange(c), err1, err2, err3, allowAddress(c.Engine.Store(), c.Who.User, to)); err != nil {
 		return none, err
 	}
-	code, expires := rand.Text(), core.Time(c.Engine.Now().Add(confirmationLifetime).UnixMilli())
+	code, expires := rand.Text(), engine.Time(c.Engine.Now().Add(confirmationLifetime).UnixMilli())
 	e := c.Engine
 	letter := email.Letter{Kind: email.Confirmation, Username: me.Username, Fragment: "email=" + code, Expires: expires, Limit: m.ConfirmationLimit(me.ID, to.Address)}
 	letter.Wanted = func() bool {
 		p, _, _ := pending.GetOf(e.Store(), me.ID, "")
-		return p.CodeHash == email.Hash(code) && !e.Refuses(&core.Identity{User: me.ID})
+		return p.CodeHash == email.Hash(code) && !e.Refuses(&engine.Identity{User: me.ID})
 	}
 	if err := m.MailFor(ctx, c.Who, to, letter); err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
-		return pending.Set(u, core.OfUser(me.ID), "", pendingAddress{to, email.Hash(code), expires})
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		return pending.Set(u, engine.OfUser(me.ID), "", pendingAddress{to, email.Hash(code), expires})
 	})
 }
 
@@ -83,12 +83,12 @@ type EmailConfirmation struct {
 }
 
 func confirmEmail(ctx context.Context, c *feature.Call, in EmailConfirmation) (feature.None, error) {
-	return replaceEmail(ctx, c, func(b *core.Batch) (email.Address, error) {
+	return replaceEmail(ctx, c, func(b *engine.Batch) (email.Address, error) {
 		p, _, err := pending.GetOf(b.Tx, c.Who.User, "")
 		if p.Verified = b.Stamp().Time(); err == nil && (p.CodeHash != email.Hash(in.Code) || p.Verified >= p.Expires) {
-			err = &core.Error{Code: core.CodeForbidden, Message: "the link has been used, has expired, or is for another account"}
+			err = &engine.Error{Code: engine.CodeForbidden, Message: "the link has been used, has expired, or is for another account"}
 		}
-		return p.Address, core.FirstError(err, allowAddress(b.Tx, c.Who.User, p.Address))
+		return p.Address, engine.FirstError(err, allowAddress(b.Tx, c.Who.User, p.Address))
 	})
 }
 
@@ -96,49 +96,49 @@ func removeEmail(ctx context.Context, c *feature.Call, none feature.None) (featu
 	if err := mayChange(c); err != nil {
 		return none, err
 	}
-	return replaceEmail(ctx, c, func(*core.Batch) (email.Address, error) { return email.Address{}, nil })
+	return replaceEmail(ctx, c, func(*engine.Batch) (email.Address, error) { return email.Address{}, nil })
 }
 
 // replaceEmail stores the caller's next address, and notifies the verified one that it replaces.
-func replaceEmail(ctx context.Context, c *feature.Call, next func(*core.Batch) (email.Address, error)) (feature.None, error) {
+func replaceEmail(ctx context.Context, c *feature.Call, next func(*engine.Batch) (email.Address, error)) (feature.None, error) {
 	var old, now email.Address
-	var me core.User
+	var me engine.User
 	// A caller who hangs up must not prevent the notice.
-	receipt, err := c.Engine.Write(context.WithoutCancel(ctx), func(b *core.Batch) error {
+	receipt, err := c.Engine.Write(context.WithoutCancel(ctx), func(b *engine.Batch) error {
 		var err1, err2, err3 error
 		me, err1 = b.Tx.User(c.Who.User)
 		old, err2 = email.Of(b.Tx, c.Who.User)
 		now, err3 = next(b)
-		if err := core.FirstError(err1, err2, err3); err != nil {
+		if err := engine.FirstError(err1, err2, err3); err != nil {
 			return err
 		}
 		if err := email.Set(b, me.ID, now); err != nil {
 			return err
 		}
-		return pending.RemoveIn(b, core.OfUser(me.ID), "")
+		return pending.RemoveIn(b, engine.OfUser(me.ID), "")
 	})
 	if m, off := email.MailerOf(c.Engine); err == nil && off == nil && old.Verified != 0 && old.Address != now.Address {
 		e := c.Engine
-		m.Queue(old, email.Letter{Kind: email.Changed, Username: me.Username, Wanted: func() bool { return !e.Refuses(&core.Identity{User: me.ID}) }})
+		m.Queue(old, email.Letter{Kind: email.Changed, Username: me.Username, Wanted: func() bool { return !e.Refuses(&engine.Identity{User: me.ID}) }})
 	}
 	return c.Done(receipt, err)
 }
 
-func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+func personalData(_ context.Context, e *engine.Engine, user engine.ID) (any, error) {
 	p, _, err1 := pending.GetOf(e.Store(), user, "")
 	times, _, err2 := renames.GetOf(e.Store(), user, "")
 	return struct {
-		Pending string      `json:"unconfirmed_address,omitempty"`
-		Renamed []core.Time `json:"renamed_at,omitempty"`
-	}{p.Written(), times}, core.FirstError(err1, err2)
+		Pending string        `json:"unconfirmed_address,omitempty"`
+		Renamed []engine.Time `json:"renamed_at,omitempty"`
+	}{p.Written(), times}, engine.FirstError(err1, err2)
 }
 
 // waysIn lists the address that waits for its confirmation.
-func waysIn(e *core.Engine, from feature.AccountReader, user core.ID) ([]feature.WayIn, error) {
+func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
 	p, _, err := pending.GetOf(from, user, "")
 	if !e.Now().Before(p.Expires.Std()) {
 		return nil, err
 	}
-	end := func(b *core.Batch) error { return pending.RemoveIn(b, core.OfUser(user), "") }
+	end := func(b *engine.Batch) error { return pending.RemoveIn(b, engine.OfUser(user), "") }
 	return []feature.WayIn{{Kind: "email", Name: p.Written(), Recovery: feature.Ends, End: end}}, err
 }

@@ -3,7 +3,7 @@ package selfservice
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
@@ -18,10 +18,10 @@ type OwnDeletion struct {
 
 func deleteAccount(ctx context.Context, c *feature.Call, in OwnDeletion) (none feature.None, _ error) {
 	me, err := c.Engine.Store().User(c.Who.User)
-	if err := core.FirstError(mayChange(c), err); err != nil {
+	if err := engine.FirstError(mayChange(c), err); err != nil {
 		return none, err
 	}
-	if core.NormalName(in.Username) != me.Username {
+	if engine.NormalName(in.Username) != me.Username {
 		return none, feature.Invalid("username", "wrong", "this is not your username")
 	}
 	c.Engine.CatchUp(ctx) // another node may have a new hold or rule, or have lost an administrator
@@ -31,9 +31,9 @@ func deleteAccount(ctx context.Context, c *feature.Call, in OwnDeletion) (none f
 	if err != nil {
 		return none, err
 	}
-	ctx = core.Auditing(ctx, c.Who, core.AuditEntry{User: me.ID})
-	return c.Done(accounts.DeleteOwnAccount(ctx, c.Engine, c.Who, in.DeleteMessages, func(b *core.Batch) error {
-		return core.FirstError(accounts.ReserveName(c.Engine, b, me), keepForHolds(b, me))
+	ctx = engine.Auditing(ctx, c.Who, engine.AuditEntry{User: me.ID})
+	return c.Done(accounts.DeleteOwnAccount(ctx, c.Engine, c.Who, in.DeleteMessages, func(b *engine.Batch) error {
+		return engine.FirstError(accounts.ReserveName(c.Engine, b, me), keepForHolds(b, me))
 	}))
 }
 
@@ -42,18 +42,18 @@ type heldName struct {
 	DisplayName string `json:"display_name,omitempty"`
 }
 
-var heldNames = core.RecordType[heldName]{Name: "hold.member", Owner: lifecycle.Room, Key: lifecycle.Key{lifecycle.WeakUser}}
+var heldNames = engine.RecordType[heldName]{Name: "hold.member", Owner: lifecycle.Room, Key: lifecycle.Key{lifecycle.WeakUser}}
 
 // keepForHolds writes a user's names into the log of each room on hold that they have ever been in, so that
 // nobody can make their own held messages anonymous. A refusal would reveal the hold. The record is removed
 // at once: like deleted text, it then stays until the first erasure after the hold.
-func keepForHolds(b *core.Batch, u core.User) error {
+func keepForHolds(b *engine.Batch, u engine.User) error {
 	held, err := erasure.HeldRooms(b.Tx)
 	for _, h := range held {
-		room, key := core.OfRoom(h.Room), u.ID.String()
+		room, key := engine.OfRoom(h.Room), u.ID.String()
 		joined, err := b.Tx.RoleChanged(h.Room, u.ID)
 		if err == nil && joined != 0 {
-			err = core.FirstError(heldNames.SetIn(b, room, key, heldName{u.Username, u.DisplayName}), heldNames.RemoveIn(b, room, key))
+			err = engine.FirstError(heldNames.SetIn(b, room, key, heldName{u.Username, u.DisplayName}), heldNames.RemoveIn(b, room, key))
 		}
 		if err != nil {
 			return err

@@ -4,7 +4,7 @@
 package selfservice
 
 import (
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -45,7 +45,7 @@ var Feature = feature.Feature{
 	}},
 }
 
-var errManaged = &core.Error{Code: core.CodeForbidden, Message: "the app manages your account"}
+var errManaged = &engine.Error{Code: engine.CodeForbidden, Message: "the app manages your account"}
 
 func mayChange(c *feature.Call) error {
 	if managedByApp(c) {

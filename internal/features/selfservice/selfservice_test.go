@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
@@ -25,11 +25,11 @@ func TestAddressConfirmation(t *testing.T) {
 	}
 	replaced, code := request(ann, "typo"), request(ann, "ann")
 	x.Shows(ann, "getAccount", `"email":"","verified":false,"pending":"ann@example.org"`, true)
-	x.Refused(bob, "confirmEmail", code, core.CodeForbidden)
-	x.Refused(ann, "confirmEmail", replaced, core.CodeForbidden)
+	x.Refused(bob, "confirmEmail", code, engine.CodeForbidden)
+	x.Refused(ann, "confirmEmail", replaced, engine.CodeForbidden)
 	x.Do(ann, "confirmEmail", code)
-	x.Refused(ann, "confirmEmail", code, core.CodeForbidden)
-	x.Refused(bob, "confirmEmail", request(bob, "ann"), core.CodeConflict) // the request itself reveals nothing
+	x.Refused(ann, "confirmEmail", code, engine.CodeForbidden)
+	x.Refused(bob, "confirmEmail", request(bob, "ann"), engine.CodeConflict) // the request itself reveals nothing
 	x.Do(ann, "confirmEmail", request(ann, "new"))
 	if mails := box.Take(); len(mails) != 1 || mails[0].To != "ann@example.org" {
 		t.Errorf("want a notice to the former address: %v", mails)
@@ -38,16 +38,16 @@ func TestAddressConfirmation(t *testing.T) {
 
 	code = request(ann, "late")
 	x.Ahead.Add(int64(25 * time.Hour))
-	x.Refused(ann, "confirmEmail", code, core.CodeForbidden)
+	x.Refused(ann, "confirmEmail", code, engine.CodeForbidden)
 	for _, id := range []string{"changeEmail", "removeOwnEmail", "changeUsername", "deleteMe"} { // without fresh proof
-		x.Refused(ann, id, `{"email":"thief@example.org","username":"ann"}`, core.CodeForbidden)
+		x.Refused(ann, id, `{"email":"thief@example.org","username":"ann"}`, engine.CodeForbidden)
 	}
 }
 
 func TestMembersCannotFloodAMailbox(t *testing.T) {
 	x := enginetest.NewTeam(t, selfservice.Feature)
 	box := enginetest.OpenMailbox(t, x.Engine)
-	for i, who := range []*core.Identity{x.Ann, x.Bob, x.Cyd} {
+	for i, who := range []*engine.Identity{x.Ann, x.Bob, x.Cyd} {
 		for j := range 20 {
 			_, _ = x.Try(feature.Call{Who: who}, "changeEmail", fmt.Sprintf(`{"email":"stranger+%d.%d@example.org"}`, i, j))
 		}
@@ -68,15 +68,15 @@ func TestFormerUsernameStaysReserved(t *testing.T) {
 	x.Do(ann, "changeUsername", `{"username":"Anna"}`)
 	x.Do(feature.Call{Who: x.Cyd}, "deleteMe", `{"username":"cyd"}`)
 	for _, name := range []string{"ann", "anna", "cyd"} {
-		x.Refused(feature.Call{Who: x.Bob}, "changeUsername", `{"username":"`+name+`"}`, core.CodeConflict)
-		if _, _, _, err := accounts.Register(t.Context(), x.Engine, accounts.Registering{Username: name, Password: "password"}); core.AsError(err).Code != core.CodeConflict {
+		x.Refused(feature.Call{Who: x.Bob}, "changeUsername", `{"username":"`+name+`"}`, engine.CodeConflict)
+		if _, _, _, err := accounts.Register(t.Context(), x.Engine, accounts.Registering{Username: name, Password: "password"}); engine.AsError(err).Code != engine.CodeConflict {
 			t.Errorf("registering %s: %v", name, err)
 		}
 	}
 	namesake("later")
 	x.Do(ann, "changeUsername", `{"username":"ann"}`)
 	x.Do(ann, "changeUsername", `{"username":"annie"}`)
-	x.Refused(ann, "changeUsername", `{"username":"anne"}`, core.CodeRateLimited)
+	x.Refused(ann, "changeUsername", `{"username":"anne"}`, engine.CodeRateLimited)
 	x.Ahead.Add(int64(91 * 24 * time.Hour))
 	x.AddUser("cyd")
 }
@@ -84,7 +84,7 @@ func TestFormerUsernameStaysReserved(t *testing.T) {
 func TestDeletingOwnAccount(t *testing.T) {
 	x := enginetest.NewTeam(t, erasure.Feature, selfservice.Feature)
 	box, who := enginetest.OpenMailbox(t, x.Engine), x.AddUser("qwxzjvk")
-	leaver, hold := feature.Call{Who: who}, x.Managing(core.ID{})
+	leaver, hold := feature.Call{Who: who}, x.Managing(engine.ID{})
 	hold.Room = x.AddRoom("case", x.Ann, who)
 	x.Do(hold, "adminHoldRoom", `{}`)
 	x.Do(leaver, "changeEmail", `{"email":"zqjxkvw@example.org"}`)
@@ -98,8 +98,8 @@ func TestDeletingOwnAccount(t *testing.T) {
 		}
 	}
 	stored("zqjxkvw", true)
-	x.Refused(feature.Call{Who: x.Root}, "deleteMe", `{"username":"root"}`, core.CodeConflict)
-	x.Refused(leaver, "deleteMe", `{"username":"ann"}`, core.CodeInvalidField)
+	x.Refused(feature.Call{Who: x.Root}, "deleteMe", `{"username":"root"}`, engine.CodeConflict)
+	x.Refused(leaver, "deleteMe", `{"username":"ann"}`, engine.CodeInvalidField)
 	x.Do(leaver, "deleteMe", `{"username":"qwxzjvk"}`)
 	if !x.Refuses(who) {
 		t.Error("the session continues")
@@ -115,8 +115,8 @@ func TestDeletingOwnAccount(t *testing.T) {
 func TestAppManagesAccounts(t *testing.T) {
 	x := enginetest.NewTeam(t, selfservice.Feature)
 	x.Stop()
-	x.Start(core.Config{AppMode: true})
+	x.Start(engine.Config{AppMode: true})
 	ann := enginetest.As(x.Ann)
 	x.Shows(ann, "getAccount", `"managed":true`, true)
-	x.Refused(ann, "deleteMe", `{"username":"ann"}`, core.CodeForbidden)
+	x.Refused(ann, "deleteMe", `{"username":"ann"}`, engine.CodeForbidden)
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -61,8 +61,8 @@ func checkChange(input map[string]any) error {
 
 func showSettings(_ context.Context, c *feature.Call, _ feature.None) (s SelfServiceSettings, err error) {
 	get := func(key, unset string) string {
-		value, _, failed := settings.Get(c.Engine.Store(), core.OfServer, key)
-		err = core.FirstError(err, failed)
+		value, _, failed := settings.Get(c.Engine.Store(), engine.OfServer, key)
+		err = engine.FirstError(err, failed)
 		return cmp.Or(value, unset)
 	}
 	s = SelfServiceSettings{get(ruleRename, everyone), get(ruleDeleteAccount, everyone), get(ruleDeleteMessages, everyone), get(mailDomains, ""), get(accounts.RuleChooseName, everyone)}
@@ -70,7 +70,7 @@ func showSettings(_ context.Context, c *feature.Call, _ feature.None) (s SelfSer
 }
 
 func changeSettings(ctx context.Context, c *feature.Call, in SelfServiceChange) (SelfServiceSettings, error) {
-	err := c.Update(ctx, func(u *core.Update) error {
+	err := c.Update(ctx, func(u *engine.Update) error {
 		set := func(key string, typed *string, parse func(key, typed string) (string, error)) error {
 			if typed == nil {
 				return nil
@@ -79,9 +79,9 @@ func changeSettings(ctx context.Context, c *feature.Call, in SelfServiceChange) 
 			if err != nil {
 				return err
 			}
-			return settings.Set(u, core.OfServer, key, value)
+			return settings.Set(u, engine.OfServer, key, value)
 		}
-		return core.FirstError(set(ruleRename, in.Rename, parseRule), set(ruleDeleteAccount, in.DeleteAccount, parseRule),
+		return engine.FirstError(set(ruleRename, in.Rename, parseRule), set(ruleDeleteAccount, in.DeleteAccount, parseRule),
 			set(ruleDeleteMessages, in.DeleteMessages, parseRule), set(mailDomains, in.MailDomains, parseDomains), set(accounts.RuleChooseName, in.ChooseName, parseRule))
 	})
 	if err != nil {
@@ -100,7 +100,7 @@ func parseRule(key, typed string) (string, error) {
 func splitDomains(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
 
 func parseDomains(key, typed string) (string, error) {
-	if err := core.CheckText(key, typed, 0, maxDomains); err != nil {
+	if err := engine.CheckText(key, typed, 0, maxDomains); err != nil {
 		return "", err
 	}
 	domains := splitDomains(typed)
@@ -128,18 +128,18 @@ func forbidden(c *feature.Call) (rules []string, _ error) {
 	return rules, nil
 }
 
-func allowedDomains(in core.Reader) ([]string, error) {
-	text, _, err := settings.Get(in, core.OfServer, mailDomains)
+func allowedDomains(in engine.Reader) ([]string, error) {
+	text, _, err := settings.Get(in, engine.OfServer, mailDomains)
 	return splitDomains(text), err
 }
 
 // allowAddress checks the domain of a new address. People may confirm any that an administrator has given them.
-func allowAddress(in core.Reader, user core.ID, a email.Address) error {
+func allowAddress(in engine.Reader, user engine.ID, a email.Address) error {
 	domains, err1 := allowedDomains(in)
 	present, err2 := email.Of(in, user)
 	_, domain, _ := strings.Cut(a.Address, "@")
-	if err := core.FirstError(err1, err2); err != nil || len(domains) == 0 || slices.Contains(domains, domain) || a.Address == present.Address {
+	if err := engine.FirstError(err1, err2); err != nil || len(domains) == 0 || slices.Contains(domains, domain) || a.Address == present.Address {
 		return err
 	}
-	return &core.Error{Code: core.CodeForbidden, Message: "use an address at " + strings.Join(domains, " or ")}
+	return &engine.Error{Code: engine.CodeForbidden, Message: "use an address at " + strings.Join(domains, " or ")}
 }

@@ -6,7 +6,7 @@ package streams
 import (
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
@@ -16,21 +16,21 @@ var Feature = feature.Feature{Operations: []feature.Operation{{
 	Method: "POST", Path: "/rooms/{room}/messages/{id}/stop", Errors: feature.Conflict, Handler: feature.Handle(stop),
 }}}
 
-var errPerson = &core.Error{Code: core.CodeForbidden, Message: "only streams of bots can be stopped"}
+var errPerson = &engine.Error{Code: engine.CodeForbidden, Message: "only streams of bots can be stopped"}
 
 func stop(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightPost); err != nil {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightPost); err != nil {
 		return none, err
 	}
-	err := c.Update(ctx, func(u *core.Update) error {
-		m, err := u.Message(c.Room, c.Message, core.ID{})
-		if err != nil || m.Stream != core.StreamOpen {
+	err := c.Update(ctx, func(u *engine.Update) error {
+		m, err := u.Message(c.Room, c.Message, engine.ID{})
+		if err != nil || m.Stream != engine.StreamOpen {
 			return err
 		}
 		if author, err := u.User(m.User); err != nil || !author.Bot {
-			return core.FirstError(err, errPerson)
+			return engine.FirstError(err, errPerson)
 		}
-		return core.StreamStops.Set(u, core.RecordOwner{Room: m.Room, Message: m.ID}, "", true)
+		return engine.StreamStops.Set(u, engine.RecordOwner{Room: m.Room, Message: m.ID}, "", true)
 	})
 	if err == nil {
 		err = c.Engine.InterruptStream(c.Message)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/providers"
@@ -17,7 +17,7 @@ import (
 
 // account is account.json.
 type account struct {
-	Profile     core.Account          `json:"profile"`
+	Profile     engine.Account        `json:"profile"`
 	AvatarFile  *file                 `json:"avatar,omitempty"`
 	Provider    accounts.ProviderLink `json:"identity_provider,omitzero"`
 	Sessions    []session             `json:"sessions"`
@@ -26,27 +26,27 @@ type account struct {
 }
 
 type session struct {
-	At      core.Time `json:"at"`
-	Expires core.Time `json:"expires_at"`
-	Agent   string    `json:"agent"`
+	At      engine.Time `json:"at"`
+	Expires engine.Time `json:"expires_at"`
+	Agent   string      `json:"agent"`
 }
 
 type membership struct {
-	Room room      `json:"room"`
-	Role core.Role `json:"role"`
+	Room room        `json:"room"`
+	Role engine.Role `json:"role"`
 }
 
 func (e *export) account() (a *account, err error) {
 	user := e.person.User
 	a = &account{Sessions: []session{}}
-	if a.Profile, err = accounts.Get(e.engine, core.TheOperator, user); err != nil {
+	if a.Profile, err = accounts.Get(e.engine, engine.TheOperator, user); err != nil {
 		return nil, err
 	}
 	a.Profile.Avatar = "" // a URL on the server
-	if a.Provider, err = providers.ProviderLinkOf(e.engine, core.TheOperator, user); err != nil {
+	if a.Provider, err = providers.ProviderLinkOf(e.engine, engine.TheOperator, user); err != nil {
 		return nil, err
 	}
-	signIns, err := accounts.SessionsOf(e.engine, core.TheOperator, user)
+	signIns, err := accounts.SessionsOf(e.engine, engine.TheOperator, user)
 	if err != nil {
 		return nil, err
 	}
@@ -64,19 +64,19 @@ func (e *export) account() (a *account, err error) {
 
 func (e *export) memberships() ([]membership, error) {
 	list := []membership{}
-	for after, more := (core.ID{}), true; more; {
+	for after, more := (engine.ID{}), true; more; {
 		err := e.paced(func() error {
-			some, err := e.engine.Store().RoomsOf(e.person.User, after, core.MaxPage)
+			some, err := e.engine.Store().RoomsOf(e.person.User, after, engine.MaxPage)
 			if err != nil {
 				return err
 			}
-			more = len(some) == core.MaxPage
+			more = len(some) == engine.MaxPage
 			for _, m := range some {
 				after = m.Room
 				r, err := e.describe(m.Room)
 				if err == nil {
 					list = append(list, membership{r, m.Role})
-				} else if !errors.Is(err, core.ErrNotFound) {
+				} else if !errors.Is(err, engine.ErrNotFound) {
 					return err
 				}
 			}
@@ -98,7 +98,7 @@ func (e *export) settings() (map[string]any, error) {
 	for _, u := range users {
 		names = append(names, u.Username)
 	}
-	all := map[string]any{"blocked": map[string]any{"users": names, "rooms": append([]core.ID{}, rooms...)}}
+	all := map[string]any{"blocked": map[string]any{"users": names, "rooms": append([]engine.ID{}, rooms...)}}
 	for _, f := range e.features {
 		if f.PersonalData == nil {
 			continue

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/community"
 )
 
@@ -20,7 +20,7 @@ type file struct {
 	Size        int64  `json:"size,omitempty"`
 	Description string `json:"description,omitempty"`
 	Missing     bool   `json:"missing,omitempty"` // the server could not read it: it is absent or damaged
-	hash        core.FileHash
+	hash        engine.FileHash
 }
 
 const maxName = 80 // bytes; Windows limits a whole path to 260
@@ -57,23 +57,23 @@ func (e *export) addFile(f *file) error {
 	sum := sha256.New()
 	// A failed read shows in the sum. A failed write fails all later ones, including Flush.
 	_, _ = io.Copy(io.MultiWriter(w, sum), content)
-	if core.FileHash(sum.Sum(nil)) != f.hash {
+	if engine.FileHash(sum.Sum(nil)) != f.hash {
 		f.Missing = true
 		e.contents.MissingFiles++
 	}
 	return errors.Join(e.zip.Flush(), e.ctx.Err())
 }
 
-func (e *export) openFile(hash core.FileHash) (io.ReadCloser, error) {
+func (e *export) openFile(hash engine.FileHash) (io.ReadCloser, error) {
 	if e.open == nil {
-		return nil, core.ErrNotFound
+		return nil, engine.ErrNotFound
 	}
 	return e.open(e.ctx, hash)
 }
 
 func (e *export) addAvatar(a *account) error {
 	hash, err := community.AvatarOf(e.engine, e.person.User)
-	if errors.Is(err, core.ErrNotFound) || err == nil && hash.IsZero() {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && hash.IsZero() {
 		return nil
 	}
 	if err != nil {

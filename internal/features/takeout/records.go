@@ -3,14 +3,14 @@ package takeout
 import (
 	"encoding/json"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/references"
 )
 
 // record is an entry of records.json.
 type record struct {
-	Room    core.ID         `json:"room,omitzero"` // with Message, the owner, unless that is the person
-	Message core.ID         `json:"message,omitzero"`
+	Room    engine.ID       `json:"room,omitzero"` // with Message, the owner, unless that is the person
+	Message engine.ID       `json:"message,omitzero"`
 	Key     string          `json:"key,omitempty"`
 	Value   json.RawMessage `json:"value,omitempty"`
 }

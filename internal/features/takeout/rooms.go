@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A page of the archive ends when it has this many entries or bytes of text.
@@ -19,9 +19,9 @@ const (
 )
 
 type room struct {
-	ID    core.ID `json:"id"`
-	Label string  `json:"label"`
-	open  bool    // the person may read it
+	ID    engine.ID `json:"id"`
+	Label string    `json:"label"`
+	open  bool      // the person may read it
 }
 
 // page is a part of what the person did in one room, oldest first.
@@ -33,39 +33,39 @@ type page struct {
 }
 
 type pageLink struct {
-	Path      string    `json:"path"` // without .html or .json
-	Room      room      `json:"room"`
-	From      core.Time `json:"from"`
-	Messages  int       `json:"messages"`
-	Reactions int       `json:"reactions"`
+	Path      string      `json:"path"` // without .html or .json
+	Room      room        `json:"room"`
+	From      engine.Time `json:"from"`
+	Messages  int         `json:"messages"`
+	Reactions int         `json:"reactions"`
 }
 
 type message struct {
-	ID       core.ID         `json:"id"`
-	At       core.Time       `json:"at"`
-	EditedAt core.Time       `json:"edited_at,omitzero"`
-	ReplyTo  core.ID         `json:"reply_to,omitzero"`
+	ID       engine.ID       `json:"id"`
+	At       engine.Time     `json:"at"`
+	EditedAt engine.Time     `json:"edited_at,omitzero"`
+	ReplyTo  engine.ID       `json:"reply_to,omitzero"`
 	Body     string          `json:"body"`
 	Data     json.RawMessage `json:"data,omitempty"`
 	Files    []file          `json:"files,omitempty"`
 }
 
 type reaction struct {
-	Emoji     string    `json:"emoji"`
-	Message   core.ID   `json:"message"`
-	MessageAt core.Time `json:"message_at"`
+	Emoji     string      `json:"emoji"`
+	Message   engine.ID   `json:"message"`
+	MessageAt engine.Time `json:"message_at"`
 }
 
-func (e *export) mayRead(who *core.Identity, room core.ID) (bool, error) {
-	_, err := e.engine.Authorize(who, room, core.RightRead)
-	if errors.Is(err, core.ErrNotFound) || errors.Is(err, core.ErrForbidden) {
+func (e *export) mayRead(who *engine.Identity, room engine.ID) (bool, error) {
+	_, err := e.engine.Authorize(who, room, engine.RightRead)
+	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrForbidden) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
 // describe names a room as the person may know it: the archive is meant for them, whoever asks.
-func (e *export) describe(id core.ID) (r room, err error) {
+func (e *export) describe(id engine.ID) (r room, err error) {
 	r = room{ID: id, Label: "A room that you have left"}
 	stored, err := e.engine.Store().Room(id)
 	if err != nil {
@@ -77,7 +77,7 @@ func (e *export) describe(id core.ID) (r room, err error) {
 	if r.Label = cmp.Or(stored.Title, "#"+stored.Name); !stored.Direct {
 		return r, nil
 	}
-	members, err := e.engine.Store().Members(id, core.ID{}, core.MaxPage)
+	members, err := e.engine.Store().Members(id, engine.ID{}, engine.MaxPage)
 	var names []string
 	for _, m := range members {
 		if m.ID != e.person.User {
@@ -93,8 +93,8 @@ func (e *export) describe(id core.ID) (r room, err error) {
 // scan is the position of an export among all messages.
 type scan struct {
 	page
-	after  core.ID // the last message that was read
-	inRoom bool    // the room has more messages
+	after  engine.ID // the last message that was read
+	inRoom bool      // the room has more messages
 	ended  bool
 	pages  int // of the room
 }
@@ -136,28 +136,28 @@ func (e *export) read(s *scan) (err error) {
 			return err
 		}
 		// A zero ID would select the newest messages.
-		*s = scan{page: page{Room: room{ID: ids[0]}}, after: core.ID{len(core.ID{}) - 1: 1}, inRoom: true}
+		*s = scan{page: page{Room: room{ID: ids[0]}}, after: engine.ID{len(engine.ID{}) - 1: 1}, inRoom: true}
 	}
 	if e.contents.Limited {
 		if s.inRoom, err = e.mayRead(e.who, s.Room.ID); !s.inRoom {
 			return err
 		}
 	}
-	found, err := store.History(s.Room.ID, core.Range{After: s.after, Limit: core.MaxPage}, e.person.User)
+	found, err := store.History(s.Room.ID, engine.Range{After: s.after, Limit: engine.MaxPage}, e.person.User)
 	for i := range found.Items {
 		s.take(&found.Items[i], e.person.User)
 	}
 	if s.inRoom = found.Next != nil; err == nil && s.entries() > 0 && s.Room.Label == "" {
 		s.Room, err = e.describe(s.Room.ID)
 	}
-	if errors.Is(err, core.ErrNotFound) { // it has just been deleted
+	if errors.Is(err, engine.ErrNotFound) { // it has just been deleted
 		s.inRoom, s.page = false, page{Room: s.Room}
 		return nil
 	}
 	return err
 }
 
-func (s *scan) take(m *core.Message, user core.ID) {
+func (s *scan) take(m *engine.Message, user engine.ID) {
 	if s.after = m.ID; m.Deleted {
 		return
 	}

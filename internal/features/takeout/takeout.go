@@ -28,23 +28,23 @@ import (
 	"io"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // Exporter writes the archives of one node. It is safe for concurrent use.
 type Exporter struct {
-	engine   *core.Engine
+	engine   *engine.Engine
 	features []feature.Feature
 	open     OpenFunc
 	turn     chan struct{} // holds a value while an export works or rests
 }
 
 // OpenFunc opens the content of a file.
-type OpenFunc func(context.Context, core.FileHash) (io.ReadSeekCloser, error)
+type OpenFunc func(context.Context, engine.FileHash) (io.ReadSeekCloser, error)
 
 // New returns an Exporter. open is nil if the node has no files.
-func New(e *core.Engine, features []feature.Feature, open OpenFunc) *Exporter {
+func New(e *engine.Engine, features []feature.Feature, open OpenFunc) *Exporter {
 	return &Exporter{e, features, open, make(chan struct{}, 1)}
 }
 
@@ -52,8 +52,8 @@ func New(e *core.Engine, features []feature.Feature, open OpenFunc) *Exporter {
 type export struct {
 	*Exporter
 	ctx      context.Context
-	who      *core.Identity // the caller
-	person   *core.Identity
+	who      *engine.Identity // the caller
+	person   *engine.Identity
 	out      *trickle
 	zip      *zip.Writer
 	contents contents
@@ -61,8 +61,8 @@ type export struct {
 
 // contents is contents.json, which is written last.
 type contents struct {
-	Format int       `json:"klatch_personal_data"`
-	At     core.Time `json:"at"`
+	Format int         `json:"klatch_personal_data"`
+	At     engine.Time `json:"at"`
 	// Limited is set in an administrator's export, which lacks settings and rooms that they may not read.
 	Limited      bool       `json:"limited"`
 	Messages     int        `json:"messages"`
@@ -72,15 +72,15 @@ type contents struct {
 }
 
 // Write writes the archive of a user. The caller is that user, an administrator or the operator.
-func (x *Exporter) Write(ctx context.Context, w io.Writer, who *core.Identity, user core.ID) error {
+func (x *Exporter) Write(ctx context.Context, w io.Writer, who *engine.Identity, user engine.ID) error {
 	if who.User != user {
 		if err := x.engine.Administers(who); err != nil {
 			return err
 		}
 	}
-	e := &export{Exporter: x, ctx: ctx, who: who, person: &core.Identity{User: user}, out: &trickle{to: w, last: time.Now()}}
+	e := &export{Exporter: x, ctx: ctx, who: who, person: &engine.Identity{User: user}, out: &trickle{to: w, last: time.Now()}}
 	e.zip = zip.NewWriter(e.out)
-	e.contents = contents{Format: 1, At: core.Time(time.Now().UnixMilli()), Limited: who.User != user && !who.Operator, Pages: []pageLink{}}
+	e.contents = contents{Format: 1, At: engine.Time(time.Now().UnixMilli()), Limited: who.User != user && !who.Operator, Pages: []pageLink{}}
 	a, err := e.account()
 	if err != nil {
 		return err

@@ -18,7 +18,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -33,12 +33,12 @@ func must(t testing.TB, err error) {
 // uploads has every upload. Its content is its ID.
 type uploads struct{}
 
-func (uploads) Uploaded(_, id core.ID) (core.Attachment, error) {
-	return core.Attachment{ID: id, Name: "f", Size: int64(len(id)), Hash: sha256.Sum256(id[:])}, nil
+func (uploads) Uploaded(_, id engine.ID) (engine.Attachment, error) {
+	return engine.Attachment{ID: id, Name: "f", Size: int64(len(id)), Hash: sha256.Sum256(id[:])}, nil
 }
 
-func newRoom(t *testing.T) (*core.Engine, *core.Identity, core.ID) {
-	n := enginetest.Open(t, core.Config{Uploads: uploads{}})
+func newRoom(t *testing.T) (*engine.Engine, *engine.Identity, engine.ID) {
+	n := enginetest.Open(t, engine.Config{Uploads: uploads{}})
 	ann := n.AddUser("ann")
 	return n.Engine, ann, n.AddRoom("hall", ann)
 }
@@ -55,9 +55,9 @@ func readJSON[T any](t *testing.T, archive []byte, name string) (v T) {
 
 func TestPagesHaveEachMessageOnce(t *testing.T) {
 	e, ann, room := newRoom(t)
-	const count = pageEntries + core.MaxPage + 1
+	const count = pageEntries + engine.MaxPage + 1
 	for i := range count {
-		_, _, err := e.Post(t.Context(), ann, core.NewMessage{Room: room, Body: fmt.Sprint(i)})
+		_, _, err := e.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: fmt.Sprint(i)})
 		must(t, err)
 	}
 	var b bytes.Buffer
@@ -95,13 +95,13 @@ func (w *shortWriter) Write(b []byte) (int, error) {
 
 func TestFailures(t *testing.T) {
 	e, ann, room := newRoom(t)
-	good, lost, changed, cut := core.ID{1}, core.ID{2}, core.ID{3}, core.ID{4}
-	_, _, err := e.Post(t.Context(), ann, core.NewMessage{Room: room, Attachments: &[]core.NewAttachment{{Upload: good}, {Upload: lost}, {Upload: changed}, {Upload: cut}}})
+	good, lost, changed, cut := engine.ID{1}, engine.ID{2}, engine.ID{3}, engine.ID{4}
+	_, _, err := e.Post(t.Context(), ann, engine.NewMessage{Room: room, Attachments: &[]engine.NewAttachment{{Upload: good}, {Upload: lost}, {Upload: changed}, {Upload: cut}}})
 	must(t, err)
-	x := New(e, nil, func(_ context.Context, h core.FileHash) (io.ReadSeekCloser, error) {
+	x := New(e, nil, func(_ context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 		switch {
 		case h == sha256.Sum256(lost[:]):
-			return nil, core.ErrNotFound
+			return nil, engine.ErrNotFound
 		case h == sha256.Sum256(cut[:]):
 			return content{Reader: iotest.ErrReader(io.ErrUnexpectedEOF)}, nil
 		}
@@ -118,7 +118,7 @@ func TestFailures(t *testing.T) {
 			t.Errorf("a client that leaves after %d bytes: %v", limit, err)
 		}
 	}
-	if err := x.Write(t.Context(), io.Discard, &core.Identity{User: good}, ann.User); !errors.Is(err, core.ErrForbidden) {
+	if err := x.Write(t.Context(), io.Discard, &engine.Identity{User: good}, ann.User); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("another user: %v", err)
 	}
 }

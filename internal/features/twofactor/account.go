@@ -3,7 +3,7 @@ package twofactor
 import (
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
@@ -12,14 +12,14 @@ const (
 	kindPasskey = "passkey"
 )
 
-var factors = core.RecordType[factor](accounts.Factors)
+var factors = engine.RecordType[factor](accounts.Factors)
 
 // Factor is a passkey or an authenticator app.
 type Factor struct {
-	ID        core.ID   `json:"id"`
-	Kind      string    `json:"kind" schema:"enum=passkey|app"`
-	Name      string    `json:"name,omitempty"`
-	CreatedAt core.Time `json:"created_at"`
+	ID        engine.ID   `json:"id"`
+	Kind      string      `json:"kind" schema:"enum=passkey|app"`
+	Name      string      `json:"name,omitempty"`
+	CreatedAt engine.Time `json:"created_at"`
 }
 
 // factor is a Factor as it is stored.
@@ -40,17 +40,17 @@ func (f *factor) key() string {
 
 // account is what this package stores about a user. The lists begin with the oldest.
 type account struct {
-	user     core.User
+	user     engine.User
 	factors  []factor
 	recovery recoverySet
 	attempts []attempt
 }
 
-func load(in core.Reader, user core.ID) (*account, error) {
+func load(in engine.Reader, user engine.ID) (*account, error) {
 	u, err1 := in.User(user)
 	recovery, _, err2 := recoverySets.GetOf(in, user, "")
-	stored, err3 := factors.List(in, core.OfUser(user))
-	byNode, err4 := attempts.List(in, core.OfUser(user))
+	stored, err3 := factors.List(in, engine.OfUser(user))
+	byNode, err4 := attempts.List(in, engine.OfUser(user))
 	a := &account{user: u, recovery: recovery}
 	for _, r := range stored {
 		a.factors = append(a.factors, r.Value)
@@ -60,5 +60,5 @@ func load(in core.Reader, user core.ID) (*account, error) {
 	}
 	slices.SortFunc(a.factors, func(f, g factor) int { return f.ID.Compare(g.ID) })
 	slices.SortFunc(a.attempts, func(s, t attempt) int { return s.ID.Compare(t.ID) })
-	return a, core.FirstError(err1, err2, err3, err4)
+	return a, engine.FirstError(err1, err2, err3, err4)
 }

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
@@ -20,7 +20,7 @@ type FactorRequirement struct {
 func (r *FactorRequirement) Fields(string) []string { return []string{"required of", r.RequiredOf} }
 
 func showRequirement(_ context.Context, c *feature.Call, _ feature.None) (FactorRequirement, error) {
-	of, _, err := accounts.FactorRequirement.Get(c.Engine.Store(), core.OfServer, "")
+	of, _, err := accounts.FactorRequirement.Get(c.Engine.Store(), engine.OfServer, "")
 	return FactorRequirement{cmp.Or(of, accounts.RequiredOfNobody)}, err
 }
 
@@ -38,14 +38,14 @@ func setRequirement(ctx context.Context, c *feature.Call, in FactorRequirement) 
 	if err := operatorOrFresh(c); err != nil {
 		return in, err
 	}
-	return in, c.Update(ctx, func(u *core.Update) error {
+	return in, c.Update(ctx, func(u *engine.Update) error {
 		if !c.Who.Operator && in.RequiredOf != accounts.RequiredOfNobody { // or the caller would lose the administration area
 			if has, err := accounts.HasFactor(u, c.Who.User); err != nil || !has {
-				return core.FirstError(err, accounts.ErrFactorMissing)
+				return engine.FirstError(err, accounts.ErrFactorMissing)
 			}
 		}
 		// Nothing reads the setting, but its change makes the sessions of every release read their rights again.
-		return core.FirstError(accounts.FactorRequirement.Set(u, core.OfServer, "", in.RequiredOf), core.Settings.Set(u, core.OfServer, "two_factor", in.RequiredOf))
+		return engine.FirstError(accounts.FactorRequirement.Set(u, engine.OfServer, "", in.RequiredOf), engine.Settings.Set(u, engine.OfServer, "two_factor", in.RequiredOf))
 	})
 }
 
@@ -55,7 +55,7 @@ func reset(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, 
 		return feature.None{}, err
 	}
 	defer email.Watch(ctx, c.Engine, c.User, waysIn)()
-	return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error {
+	return c.Done(c.Engine.Manage(ctx, c.Who, engine.WriteOverhead, func(b *engine.Batch) error {
 		a, err := load(b.Tx, c.User)
 		if err != nil || len(a.factors) == 0 {
 			return err

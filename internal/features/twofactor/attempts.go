@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -15,18 +15,18 @@ import (
 // simultaneous uses of one code may see each other, and are then both refused.
 
 // attempts has a record for each node, so that no node overwrites another's.
-var attempts = core.RecordType[[]attempt]{Name: "factor.attempts", Owner: lifecycle.User, Refs: lifecycle.Refs{"id": lifecycle.Other}}
+var attempts = engine.RecordType[[]attempt]{Name: "factor.attempts", Owner: lifecycle.User, Refs: lifecycle.Refs{"id": lifecycle.Other}}
 
 type attempt struct {
-	ID    core.ID `json:"id"`
-	Spent string  `json:"spent,omitempty"` // names the code or challenge, and is no secret; empty: a wrong guess
+	ID    engine.ID `json:"id"`
+	Spent string    `json:"spent,omitempty"` // names the code or challenge, and is no secret; empty: a wrong guess
 }
 
 const (
 	day = 24 * time.Hour
 	// spentFor outlasts every code and challenge, also where clocks differ.
 	spentFor = 20 * time.Minute
-	// maxSpent keeps a node's record below core.MaxRecordValue, together with a day's guesses.
+	// maxSpent keeps a node's record below engine.MaxRecordValue, together with a day's guesses.
 	maxSpent = 36
 )
 
@@ -36,9 +36,9 @@ var guessLimits = []struct {
 	within  time.Duration
 }{{5, 5 * time.Minute}, {20, day}}
 
-var errTooFewNodes = &core.Error{Code: core.CodeUnavailable, Message: "this node reaches too few others to check a second factor", RetryAfter: time.Second}
+var errTooFewNodes = &engine.Error{Code: engine.CodeUnavailable, Message: "this node reaches too few others to check a second factor", RetryAfter: time.Second}
 
-func catchUp(ctx context.Context, e *core.Engine) error {
+func catchUp(ctx context.Context, e *engine.Engine) error {
 	if !e.CatchUp(ctx) {
 		return errTooFewNodes
 	}
@@ -60,7 +60,7 @@ func (a *account) isSpent(t attempt) bool {
 }
 
 // mayGuess applies guessLimits to all attempts but one.
-func (a *account) mayGuess(now time.Time, except core.ID) error {
+func (a *account) mayGuess(now time.Time, except engine.ID) error {
 	wrong := slices.DeleteFunc(slices.Clone(a.attempts), func(t attempt) bool { return t.Spent != "" || t.ID == except || !a.counts(t, now) })
 	var wait time.Duration
 	for _, limit := range guessLimits {
@@ -69,7 +69,7 @@ func (a *account) mayGuess(now time.Time, except core.ID) error {
 		}
 	}
 	if wait > 0 {
-		return &core.Error{Code: core.CodeRateLimited, Message: "too many wrong attempts: wait, or use a passkey", RetryAfter: wait}
+		return &engine.Error{Code: engine.CodeRateLimited, Message: "too many wrong attempts: wait, or use a passkey", RetryAfter: wait}
 	}
 	return nil
 }
@@ -77,9 +77,9 @@ func (a *account) mayGuess(now time.Time, except core.ID) error {
 // decide stores an attempt for a field of the input, and returns nil if it succeeds. Beyond the limits, right
 // and wrong guesses get the same response. Passkeys are exempt: somebody who knows the password cannot lock
 // their owner out.
-func decide(ctx context.Context, e *core.Engine, user core.ID, field, spent string) error {
+func decide(ctx context.Context, e *engine.Engine, user engine.ID, field, spent string) error {
 	this := attempt{e.TokenID(), spent}
-	check := func(in core.Reader) (*account, error) {
+	check := func(in engine.Reader) (*account, error) {
 		a, err := load(in, user)
 		if err == nil && field != "passkey" {
 			err = a.mayGuess(e.Now(), this.ID)
@@ -89,18 +89,18 @@ func decide(ctx context.Context, e *core.Engine, user core.ID, field, spent stri
 		}
 		return a, err
 	}
-	_, err := e.Write(ctx, func(b *core.Batch) error {
+	_, err := e.Write(ctx, func(b *engine.Batch) error {
 		node := b.Id(b.Stamp()).Origin().String()
 		a, err1 := check(b.Tx)
 		own, _, err2 := attempts.GetOf(b.Tx, user, node)
-		if err := core.FirstError(err1, err2); err != nil {
+		if err := engine.FirstError(err1, err2); err != nil {
 			return err
 		}
 		own = slices.DeleteFunc(own, func(t attempt) bool { return !a.counts(t, e.Now()) })
 		if len(slices.DeleteFunc(slices.Clone(own), func(t attempt) bool { return t.Spent == "" })) >= maxSpent {
-			return core.RateError(spentFor)
+			return engine.RateError(spentFor)
 		}
-		return attempts.SetIn(b, core.OfUser(user), node, append(own, this))
+		return attempts.SetIn(b, engine.OfUser(user), node, append(own, this))
 	})
 	if err == nil {
 		err = catchUp(ctx, e)
@@ -115,7 +115,7 @@ func decide(ctx context.Context, e *core.Engine, user core.ID, field, spent stri
 }
 
 func errWrong(field string) error {
-	return &core.Error{Code: core.CodeForbidden, Fields: []core.FieldError{{Field: field, Code: "wrong"}}, Message: map[string]string{
+	return &engine.Error{Code: engine.CodeForbidden, Fields: []engine.FieldError{{Field: field, Code: "wrong"}}, Message: map[string]string{
 		"code":             "the code is wrong, or has been used",
 		"passkey":          "the passkey was not accepted",
 		"current_password": "the current password is wrong",

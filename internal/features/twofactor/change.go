@@ -6,7 +6,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/community"
@@ -16,9 +16,9 @@ import (
 const maxName = 64
 
 var (
-	errChanged  = &core.Error{Code: core.CodeConflict, Message: "the account's second factors have changed meanwhile: start again"}
-	errLast     = &core.Error{Code: core.CodeConflict, Message: "this server requires a second factor: add another one first"}
-	errNoFactor = &core.Error{Code: core.CodeConflict, Message: "add a second factor first"}
+	errChanged  = &engine.Error{Code: engine.CodeConflict, Message: "the account's second factors have changed meanwhile: start again"}
+	errLast     = &engine.Error{Code: engine.CodeConflict, Message: "this server requires a second factor: add another one first"}
+	errNoFactor = &engine.Error{Code: engine.CodeConflict, Message: "add a second factor first"}
 )
 
 // FactorOffer has what a user needs to add either kind of factor. The server does not store it.
@@ -50,13 +50,13 @@ func (a *account) offer(c *feature.Call) (FactorOffer, error) {
 	out, err2 := offerApp(feature.Clip(cmp.Or(server.Name, c.Client.PageURL().Hostname(), "klatch"), maxName), a.user.Username)
 	options, err3 := newCeremony(c, a).creationOptions()
 	out.Passkey = options
-	return out, core.FirstError(err1, err2, err3)
+	return out, engine.FirstError(err1, err2, err3)
 }
 
 // verified returns the factor that the input proves possession of.
 func (a *account) verified(ctx context.Context, c *feature.Call, in NewFactor) (f factor, err error) {
 	id := c.Engine.TokenID()
-	f.Factor = Factor{ID: id, Kind: kindApp, Name: core.ShownText(in.Name, maxName), CreatedAt: id.Time()}
+	f.Factor = Factor{ID: id, Kind: kindApp, Name: engine.ShownText(in.Name, maxName), CreatedAt: id.Time()}
 	switch {
 	case in.Passkey != "":
 		p, err := newCeremony(c, a).create(ctx, in.Passkey)
@@ -78,15 +78,15 @@ func (a *account) verified(ctx context.Context, c *feature.Call, in NewFactor) (
 }
 
 // update writes records, unless the factors differ from those on which the request was decided.
-func (a *account) update(ctx context.Context, c *feature.Call, change func(*core.Update, core.RecordOwner) error) error {
+func (a *account) update(ctx context.Context, c *feature.Call, change func(*engine.Update, engine.RecordOwner) error) error {
 	defer email.Watch(ctx, c.Engine, a.user.ID, waysIn)()
 	// The client's leaving must not skip the write that follows, which ends other sessions.
-	return c.Update(context.WithoutCancel(ctx), func(u *core.Update) error {
+	return c.Update(context.WithoutCancel(ctx), func(u *engine.Update) error {
 		now, err := load(u, a.user.ID)
 		if err != nil || !slices.EqualFunc(now.factors, a.factors, func(f, g factor) bool { return f.ID == g.ID }) {
-			return core.FirstError(err, errChanged)
+			return engine.FirstError(err, errChanged)
 		}
-		return change(u, core.OfUser(a.user.ID))
+		return change(u, engine.OfUser(a.user.ID))
 	})
 }
 
@@ -100,7 +100,7 @@ func (a *account) add(ctx context.Context, c *feature.Call, in NewFactor) (codes
 	if len(a.factors) == 0 {
 		set, codes = newRecoverySet(c.Engine.TokenID())
 	}
-	return codes, a.update(ctx, c, func(u *core.Update, owner core.RecordOwner) error {
+	return codes, a.update(ctx, c, func(u *engine.Update, owner engine.RecordOwner) error {
 		if err := factors.Set(u, owner, f.key(), f); err != nil || codes == nil {
 			return err
 		}
@@ -127,14 +127,14 @@ func addFactor(ctx context.Context, c *feature.Call, a *account, in NewFactor) (
 func removeFactor(ctx context.Context, c *feature.Call, a *account, _ feature.None) (out FactorChange, err error) {
 	i, last := slices.IndexFunc(a.factors, func(f factor) bool { return f.ID == c.Object }), len(a.factors) == 1
 	if i < 0 {
-		return out, core.ErrNotFound
+		return out, engine.ErrNotFound
 	}
-	err = a.update(ctx, c, func(u *core.Update, owner core.RecordOwner) error {
+	err = a.update(ctx, c, func(u *engine.Update, owner engine.RecordOwner) error {
 		if err := factors.Remove(u, owner, a.factors[i].key()); err != nil || !last {
 			return err
 		}
 		if required, err := accounts.FactorRequired(u, a.user.ID); err != nil || required {
-			return core.FirstError(err, errLast)
+			return engine.FirstError(err, errLast)
 		}
 		return recoverySets.Remove(u, owner, "")
 	})
@@ -149,7 +149,7 @@ func replaceRecovery(ctx context.Context, c *feature.Call, a *account, _ feature
 		return FactorChange{}, errNoFactor
 	}
 	set, codes := newRecoverySet(c.Engine.TokenID())
-	return FactorChange{RecoveryCodes: codes}, a.update(ctx, c, func(u *core.Update, owner core.RecordOwner) error {
+	return FactorChange{RecoveryCodes: codes}, a.update(ctx, c, func(u *engine.Update, owner engine.RecordOwner) error {
 		return recoverySets.Set(u, owner, "", set)
 	})
 }

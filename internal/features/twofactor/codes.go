@@ -16,7 +16,7 @@ import (
 	"github.com/pquerna/otp/hotp"
 	"github.com/pquerna/otp/totp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -88,15 +88,15 @@ func offerApp(server, username string) (FactorOffer, error) {
 	return FactorOffer{Secret: key.Secret(), URI: key.URL(), QR: "data:image/png;base64," + base64.StdEncoding.EncodeToString(file.Bytes())}, err
 }
 
-var recoverySets = core.RecordType[recoverySet]{Name: "factor.recovery", Owner: lifecycle.User, Secret: true, Refs: lifecycle.Refs{"id": lifecycle.Other}}
+var recoverySets = engine.RecordType[recoverySet]{Name: "factor.recovery", Owner: lifecycle.User, Secret: true, Refs: lifecycle.Refs{"id": lifecycle.Other}}
 
 // recoverySet is a user's recovery codes. It never changes: the attempts say which codes are used.
 type recoverySet struct {
-	ID     core.ID  `json:"id"`
-	Hashes [][]byte `json:"hashes"`
+	ID     engine.ID `json:"id"`
+	Hashes [][]byte  `json:"hashes"`
 }
 
-func newRecoverySet(id core.ID) (set recoverySet, codes []string) {
+func newRecoverySet(id engine.ID) (set recoverySet, codes []string) {
 	set.ID = id
 	for range recoveryCount {
 		c := strings.ToLower(rand.Text())

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -14,7 +14,7 @@ import (
 var Feature = feature.Feature{
 	Name: "two-factor", Summary: "passkeys and one-time codes", CatchUp: true, WaysIn: waysIn,
 	Records:      lifecycle.List(attempts, recoverySets, factors),
-	PersonalData: func(_ context.Context, e *core.Engine, user core.ID) (any, error) { return statusOf(e, user) },
+	PersonalData: func(_ context.Context, e *engine.Engine, user engine.ID) (any, error) { return statusOf(e, user) },
 	Operations: []feature.Operation{
 		{ID: "getFactors", Access: feature.Account, Summary: "Your second factors",
 			Method: "GET", Path: "/me/factors", Handler: feature.Handle(showOwn)},
@@ -50,10 +50,10 @@ var Feature = feature.Feature{
 }
 
 // guarded returns the handler of an operation on the caller's own account.
-func guarded[In, Out any](guard func(*core.Engine, *core.Identity) error, run func(context.Context, *feature.Call, *account, In) (Out, error)) feature.Handler {
+func guarded[In, Out any](guard func(*engine.Engine, *engine.Identity) error, run func(context.Context, *feature.Call, *account, In) (Out, error)) feature.Handler {
 	return feature.Handle(func(ctx context.Context, c *feature.Call, in In) (out Out, err error) {
 		a, err := current(ctx, c)
-		if err := core.FirstError(err, guard(c.Engine, c.Who)); err != nil {
+		if err := engine.FirstError(err, guard(c.Engine, c.Who)); err != nil {
 			return out, err
 		}
 		return run(ctx, c, a, in)
@@ -72,14 +72,14 @@ func (s *FactorStatus) Rows() [][]string {
 	return feature.Rows("KIND,ADDED,NAME", s.Factors, func(f Factor) []string { return []string{f.Kind, feature.TimeText(f.CreatedAt), f.Name} })
 }
 
-func statusOf(e *core.Engine, user core.ID) (FactorStatus, error) {
+func statusOf(e *engine.Engine, user engine.ID) (FactorStatus, error) {
 	a, err1 := load(e.Store(), user)
 	required, err2 := accounts.FactorRequired(e.Store(), user)
 	status := FactorStatus{[]Factor{}, a.recoveryLeft(), required}
 	for _, f := range a.factors {
 		status.Factors = append(status.Factors, f.Factor)
 	}
-	return status, core.FirstError(err1, err2)
+	return status, engine.FirstError(err1, err2)
 }
 
 func showOwn(_ context.Context, c *feature.Call, _ feature.None) (FactorStatus, error) {

@@ -12,15 +12,15 @@ import (
 	"github.com/go-webauthn/webauthn/protocol"
 	"github.com/go-webauthn/webauthn/webauthn"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // A challenge is a signed token, so that any node can check the response, and none stores anything
 // before. Its claim By is the ticket or session that asked for it.
 const (
-	useChallenge      core.TokenUse = "passkey-challenge"
-	challengeLifetime               = 10 * time.Minute
+	useChallenge      engine.TokenUse = "passkey-challenge"
+	challengeLifetime                 = 10 * time.Minute
 )
 
 // passkey is the stored part of a credential.
@@ -71,11 +71,11 @@ func (y *ceremony) WebAuthnCredentials() (list []webauthn.Credential) {
 
 func (y *ceremony) challenge() []byte {
 	e, who := y.call.Engine, y.call.Who
-	return []byte(e.SignToken(core.Claims{ID: e.TokenID(), Use: useChallenge, User: who.User, By: who.Token, Expires: e.Now().Add(challengeLifetime).UTC()}))
+	return []byte(e.SignToken(engine.Claims{ID: e.TokenID(), Use: useChallenge, User: who.User, By: who.Token, Expires: e.Now().Add(challengeLifetime).UTC()}))
 }
 
 // resume checks that a response has a challenge of the caller, and returns the challenge's ID.
-func (y *ceremony) resume(ctx context.Context, challenge string) (s webauthn.SessionData, id core.ID, err error) {
+func (y *ceremony) resume(ctx context.Context, challenge string) (s webauthn.SessionData, id engine.ID, err error) {
 	if y == nil {
 		return s, id, errors.New("passkeys need a host name")
 	}
@@ -133,10 +133,10 @@ func (y *ceremony) create(ctx context.Context, response string) (p passkey, _ er
 }
 
 // check returns the challenge that the response to requestOptions spends.
-func (y *ceremony) check(ctx context.Context, response string) (core.ID, error) {
+func (y *ceremony) check(ctx context.Context, response string) (engine.ID, error) {
 	parsed, err := protocol.ParseCredentialRequestResponseBytes([]byte(response))
 	if err != nil {
-		return core.ID{}, err
+		return engine.ID{}, err
 	}
 	session, challenge, err := y.resume(ctx, parsed.Response.CollectedClientData.Challenge)
 	if err == nil {

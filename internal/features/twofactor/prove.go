@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
@@ -29,7 +29,7 @@ type IdentityProof struct {
 
 // current reads the caller's account after the writes of all nodes, and checks their token again.
 func current(ctx context.Context, c *feature.Call) (*account, error) {
-	if err := core.FirstError(catchUp(ctx, c.Engine), c.Engine.CheckIdentity(c.Who)); err != nil {
+	if err := engine.FirstError(catchUp(ctx, c.Engine), c.Engine.CheckIdentity(c.Who)); err != nil {
 		return nil, err
 	}
 	c.Receipt.Position = c.Engine.Position()
@@ -54,7 +54,7 @@ func (a *account) prove(ctx context.Context, c *feature.Call, p IdentityProof) e
 	switch {
 	case len(a.factors) == 0:
 		phc, _, err := e.Store().Credentials(a.user.ID)
-		if err := core.FirstError(err, a.mayGuess(e.Now(), core.ID{})); err != nil { // before the expensive hash
+		if err := engine.FirstError(err, a.mayGuess(e.Now(), engine.ID{})); err != nil { // before the expensive hash
 			return err
 		}
 		if field = "current_password"; accounts.PasswordMatches(e, p.Password, phc) {

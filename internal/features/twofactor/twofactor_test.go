@@ -17,7 +17,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 	"github.com/pquerna/otp/totp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -46,20 +46,20 @@ func must[T any](v T, err error) T {
 type site struct {
 	*enginetest.Node
 	ctx context.Context
-	ann core.ID
+	ann engine.ID
 	log strings.Builder
 }
 
 func open(t testing.TB) *site {
 	s := &site{ctx: t.Context()}
-	s.Node = enginetest.Open(t, core.Config{Logger: slog.New(slog.NewTextHandler(&s.log, &slog.HandlerOptions{Level: slog.LevelWarn}))})
+	s.Node = enginetest.Open(t, engine.Config{Logger: slog.New(slog.NewTextHandler(&s.log, &slog.HandlerOptions{Level: slog.LevelWarn}))})
 	s.ann = s.AddUser("ann").User
 	must(setRequirement(s.ctx, s.operator(), FactorRequirement{accounts.RequiredOfEveryone}))
 	return s
 }
 
 func (s *site) operator() *feature.Call {
-	return &feature.Call{Engine: s.Engine, Who: core.TheOperator, User: s.ann}
+	return &feature.Call{Engine: s.Engine, Who: engine.TheOperator, User: s.ann}
 }
 
 func (s *site) firstStep(at host) (*feature.Call, FactorChallenge) {
@@ -120,7 +120,7 @@ func TestPasskeys(t *testing.T) {
 		"another Host header":         {"other.example", respond(1, "other.example", "get", own.Passkey)},
 		"a registration":              {home, created},
 	} {
-		if c.Client = tt.at; !errors.Is(prove(IdentityProof{Passkey: tt.response}), core.ErrForbidden) {
+		if c.Client = tt.at; !errors.Is(prove(IdentityProof{Passkey: tt.response}), engine.ErrForbidden) {
 			t.Errorf("%s is not refused", name)
 		}
 	}
@@ -132,12 +132,12 @@ func TestPasskeys(t *testing.T) {
 	}
 	c.Client = home
 	for i := range 6 {
-		if err := prove(IdentityProof{Code: "wrong"}); (core.AsError(err).Code == core.CodeRateLimited) != (i == 5) {
+		if err := prove(IdentityProof{Code: "wrong"}); (engine.AsError(err).Code == engine.CodeRateLimited) != (i == 5) {
 			t.Errorf("guess %d: %v", i, err)
 		}
 	}
 	right := IdentityProof{Passkey: respond(1, home, "get", own.Passkey)}
-	if first, again := prove(right), prove(right); first != nil || !errors.Is(again, core.ErrForbidden) {
+	if first, again := prove(right), prove(right); first != nil || !errors.Is(again, engine.ErrForbidden) {
 		t.Errorf("the passkey: %v, and again: %v", first, again)
 	}
 }
@@ -173,9 +173,9 @@ func TestTimeSteps(t *testing.T) {
 func TestAttemptsFitARecord(t *testing.T) {
 	full := append(make([]attempt, guessLimits[1].guesses), slices.Repeat([]attempt{{Spent: strings.Repeat("x", 26+10)}}, maxSpent)...)
 	for i := range full {
-		full[i].ID = core.ID{1}
+		full[i].ID = engine.ID{1}
 	}
-	if size := len(must(json.Marshal(full))); size > core.MaxRecordValue {
+	if size := len(must(json.Marshal(full))); size > engine.MaxRecordValue {
 		t.Errorf("%d bytes", size)
 	}
 }
@@ -189,9 +189,9 @@ func TestStoredFactors(t *testing.T) {
 	if found := must(residue.Find(s.Options.FS, s.Dir, rfcSecret, codes[0], codes[1])); len(found) > 0 {
 		t.Errorf("the disk has %q", found)
 	}
-	s.Start(core.Config{})
+	s.Start(engine.Config{})
 	for _, used := range []string{app.Code, codes[0]} {
-		if _, err := s.signIn(NewFactor{Code: used}); !errors.Is(err, core.ErrForbidden) {
+		if _, err := s.signIn(NewFactor{Code: used}); !errors.Is(err, engine.ErrForbidden) {
 			t.Errorf("a used code after a restart: %v", err)
 		}
 	}
@@ -214,7 +214,7 @@ func TestStoredFactors(t *testing.T) {
 	app.Code = must(totp.GenerateCode(rfcSecret, time.Now()))
 	must(s.signIn(NewFactor{Code: must(s.signIn(app))[0]})) // the guesses no longer count
 
-	must(accounts.DeleteAccount(s.ctx, s.Engine, core.TheOperator, s.ann))
+	must(accounts.DeleteAccount(s.ctx, s.Engine, engine.TheOperator, s.ann))
 	if a := must(load(s.Store(), s.ann)); len(a.factors)+len(a.attempts)+len(a.recovery.Hashes) > 0 {
 		t.Errorf("a deleted account has %+v", a)
 	}

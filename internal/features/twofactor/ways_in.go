@@ -3,12 +3,12 @@ package twofactor
 import (
 	"cmp"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // waysIn lists the factors. They end together, and the recovery codes count as a part of each.
-func waysIn(_ *core.Engine, from feature.AccountReader, user core.ID) (ways []feature.WayIn, _ error) {
+func waysIn(_ *engine.Engine, from feature.AccountReader, user engine.ID) (ways []feature.WayIn, _ error) {
 	a, err := load(from, user)
 	for _, f := range a.factors {
 		ways = append(ways, feature.WayIn{
@@ -19,11 +19,11 @@ func waysIn(_ *core.Engine, from feature.AccountReader, user core.ID) (ways []fe
 	return ways, err
 }
 
-func (a *account) removeAll(b *core.Batch) error {
+func (a *account) removeAll(b *engine.Batch) error {
 	for _, f := range a.factors {
-		if err := factors.RemoveIn(b, core.OfUser(a.user.ID), f.key()); err != nil {
+		if err := factors.RemoveIn(b, engine.OfUser(a.user.ID), f.key()); err != nil {
 			return err
 		}
 	}
-	return recoverySets.RemoveIn(b, core.OfUser(a.user.ID), "")
+	return recoverySets.RemoveIn(b, engine.OfUser(a.user.ID), "")
 }

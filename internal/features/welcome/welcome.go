@@ -10,7 +10,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
@@ -19,8 +19,8 @@ import (
 const newFor = 7 * 24 * time.Hour // how long after its creation an account can arrive
 
 var (
-	arrived = core.RecordType[bool]{Name: "user.arrived", Owner: lifecycle.User}
-	silent  = core.RecordType[bool]{Name: "server.silent-arrivals", Owner: lifecycle.Server}
+	arrived = engine.RecordType[bool]{Name: "user.arrived", Owner: lifecycle.User}
+	silent  = engine.RecordType[bool]{Name: "server.silent-arrivals", Owner: lifecycle.Server}
 )
 
 // Feature is the feature.
@@ -45,17 +45,17 @@ type WelcomeSettings struct {
 }
 
 func show(_ context.Context, c *feature.Call, _ feature.None) (WelcomeSettings, error) {
-	off, _, err := silent.Get(c.Engine.Store(), core.OfServer, "")
+	off, _, err := silent.Get(c.Engine.Store(), engine.OfServer, "")
 	return WelcomeSettings{!off}, err
 }
 
 func set(ctx context.Context, c *feature.Call, in WelcomeSettings) (WelcomeSettings, error) {
-	return in, c.Update(ctx, func(u *core.Update) error { return silent.Set(u, core.OfServer, "", !in.Announce) })
+	return in, c.Update(ctx, func(u *engine.Update) error { return silent.Set(u, engine.OfServer, "", !in.Announce) })
 }
 
 // Arrival says where a newcomer starts.
 type Arrival struct {
-	Room core.ID `json:"room,omitzero"` // absent if the caller is not new, has arrived before, or shares no default room with anybody
+	Room engine.ID `json:"room,omitzero"` // absent if the caller is not new, has arrived before, or shares no default room with anybody
 }
 
 func arrive(ctx context.Context, c *feature.Call, _ feature.None) (Arrival, error) {
@@ -66,37 +66,37 @@ func arrive(ctx context.Context, c *feature.Call, _ feature.None) (Arrival, erro
 	}
 	// A room in slow mode has too many messages already.
 	if !room.ID.IsZero() && settings.Announce && room.SlowMode == 0 {
-		line := core.NewMessage{Room: room.ID, Body: eventline.ArrivalBody, Data: eventline.ArrivalData, Nonce: "arrival-" + c.Who.User.String()}
+		line := engine.NewMessage{Room: room.ID, Body: eventline.ArrivalBody, Data: eventline.ArrivalData, Nonce: "arrival-" + c.Who.User.String()}
 		_, _, err := c.Engine.Post(eventline.Permit(ctx), c.Who, line)
-		if err != nil && !core.Denied(err) {
+		if err != nil && !engine.Denied(err) {
 			return Arrival{}, err
 		}
 	}
-	return Arrival{room.ID}, c.Update(ctx, func(u *core.Update) error {
+	return Arrival{room.ID}, c.Update(ctx, func(u *engine.Update) error {
 		if room.ID.IsZero() {
 			return nil
 		}
-		return arrived.Set(u, core.OfUser(c.Who.User), "", true)
+		return arrived.Set(u, engine.OfUser(c.Who.User), "", true)
 	})
 }
 
 // firstRoom returns the default room in which a newcomer starts, preferably one where they can post.
 // For other users, such as the founder who owns it, it returns the zero Room.
-func firstRoom(e *core.Engine, user core.ID) (first core.Room, err error) {
+func firstRoom(e *engine.Engine, user engine.ID) (first engine.Room, err error) {
 	store := e.Store()
 	account, err1 := store.Account(user)
-	before, _, err2 := arrived.Get(store, core.OfUser(user), "")
-	if err := cmp.Or(err1, err2); err != nil || before || account.Bot || account.Role == core.RoleGuest || e.AppMode() || e.Now().Sub(account.CreatedAt.Std()) > newFor {
+	before, _, err2 := arrived.Get(store, engine.OfUser(user), "")
+	if err := cmp.Or(err1, err2); err != nil || before || account.Bot || account.Role == engine.RoleGuest || e.AppMode() || e.Now().Sub(account.CreatedAt.Std()) > newFor {
 		return first, err
 	}
 	ids, err1 := store.DefaultRooms()
-	defaults, err2 := core.Each(ids, store.Room)
+	defaults, err2 := engine.Each(ids, store.Room)
 	for _, r := range defaults {
 		role, err := store.Role(r.ID, user)
-		if err != nil || role > core.RoleMember {
-			return core.Room{}, err
+		if err != nil || role > engine.RoleMember {
+			return engine.Room{}, err
 		}
-		if role == core.RoleMember && r.Members > 1 && (first.ID.IsZero() || first.Announcement) {
+		if role == engine.RoleMember && r.Members > 1 && (first.ID.IsZero() || first.Announcement) {
 			first = r
 		}
 	}

@@ -10,24 +10,24 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/storage"
 )
 
 // Copy says how to copy a room.
 type Copy struct {
-	Room   core.ID
-	Name   string      // of the copy
-	Origin core.Origin // of the copy's events; no node has it
+	Room   engine.ID
+	Name   string        // of the copy
+	Origin engine.Origin // of the copy's events; no node has it
 	Now    func() time.Time
 }
 
 // Options adapt a copy to the node that receives it.
 type Options struct {
-	Without []core.ID // members who do not join
+	Without []engine.ID // members who do not join
 	// Copied receives the IDs of the copied messages, by their old ones, unless it is nil.
-	Copied map[core.ID]core.ID
+	Copied map[engine.ID]engine.ID
 }
 
 var errDirect = errors.New("this is a conversation, not a room: only a whole backup brings it back")
@@ -35,26 +35,26 @@ var errDirect = errors.New("this is a conversation, not a room: only a whole bac
 // roomCopier makes the events of a copy.
 type roomCopier struct {
 	Copy
-	without []core.ID // in order
+	without []engine.ID // in order
 	s       *storage.Store
 	types   lifecycle.Catalog
-	give    func(*core.Event) error
-	room    core.ID // the copy
+	give    func(*engine.Event) error
+	room    engine.ID // the copy
 	seq     uint64
-	stamp   core.Stamp
-	ids     map[core.ID]core.ID           // of the copied messages, by their old ones
-	files   map[core.ID][]core.StoredFile // by the old ID of a message, or of the room for its avatar
-	left    []core.ID                     // users who left or were removed at some time
+	stamp   engine.Stamp
+	ids     map[engine.ID]engine.ID           // of the copied messages, by their old ones
+	files   map[engine.ID][]engine.StoredFile // by the old ID of a message, or of the room for its avatar
+	left    []engine.ID                       // users who left or were removed at some time
 }
 
 // Events calls give for each event of the copy, in order. s is the store of a backup, and types
-// includes core.OwnRecords.
-func (c Copy) Events(ctx context.Context, s *storage.Store, types lifecycle.Catalog, give func(*core.Event) error) error {
+// includes engine.OwnRecords.
+func (c Copy) Events(ctx context.Context, s *storage.Store, types lifecycle.Catalog, give func(*engine.Event) error) error {
 	return c.EventsWith(ctx, s, types, Options{}, give)
 }
 
 // EventsWith is Events with options.
-func (c Copy) EventsWith(ctx context.Context, s *storage.Store, types lifecycle.Catalog, with Options, give func(*core.Event) error) error {
+func (c Copy) EventsWith(ctx context.Context, s *storage.Store, types lifecycle.Catalog, with Options, give func(*engine.Event) error) error {
 	r, err := s.Room(c.Room)
 	if err != nil {
 		return err
@@ -70,16 +70,16 @@ func (c Copy) EventsWith(ctx context.Context, s *storage.Store, types lifecycle.
 	if err != nil {
 		return err
 	}
-	first := core.StampAt(made.Std())
-	o := &roomCopier{Copy: c, s: s, types: types, give: give, room: core.MakeID(first, c.Origin), ids: map[core.ID]core.ID{}}
-	if o.without = slices.SortedFunc(slices.Values(with.Without), core.ID.Compare); with.Copied != nil {
+	first := engine.StampAt(made.Std())
+	o := &roomCopier{Copy: c, s: s, types: types, give: give, room: engine.MakeID(first, c.Origin), ids: map[engine.ID]engine.ID{}}
+	if o.without = slices.SortedFunc(slices.Values(with.Without), engine.ID.Compare); with.Copied != nil {
 		o.ids = with.Copied
 	}
 	if o.files, err = c.Files(s); err != nil {
 		return err
 	}
 	// Nobody can find the copy before it is complete: it has no name yet, and no members.
-	if err := o.add(first, core.KindRoomCreated, core.ID{}, &core.RoomCreated{Topic: r.Topic, Private: true}); err != nil {
+	if err := o.add(first, engine.KindRoomCreated, engine.ID{}, &engine.RoomCreated{Topic: r.Topic, Private: true}); err != nil {
 		return err
 	}
 	for _, e := range events {
@@ -95,9 +95,9 @@ func (c Copy) EventsWith(ctx context.Context, s *storage.Store, types lifecycle.
 
 // Files returns the contents that the copy needs, by the ID of their message in the backup. The avatar
 // has the ID of the room.
-func (c Copy) Files(s *storage.Store) (map[core.ID][]core.StoredFile, error) {
-	list := map[core.ID][]core.StoredFile{}
-	return list, s.FileUses(func(room, message core.ID, f core.StoredFile) error {
+func (c Copy) Files(s *storage.Store) (map[engine.ID][]engine.StoredFile, error) {
+	list := map[engine.ID][]engine.StoredFile{}
+	return list, s.FileUses(func(room, message engine.ID, f engine.StoredFile) error {
 		if room == c.Room {
 			list[message] = append(list[message], f)
 		}
@@ -107,16 +107,16 @@ func (c Copy) Files(s *storage.Store) (map[core.ID][]core.StoredFile, error) {
 
 // roomEvent says where an event is in the log of a backup.
 type roomEvent struct {
-	stamp  core.Stamp
-	origin core.Origin
+	stamp  engine.Stamp
+	origin engine.Origin
 	seq    uint64
 }
 
 // copiedKinds are the events of a room that copy reads.
-var copiedKinds = []core.Kind{core.KindPosted, core.KindEdited, core.KindReacted, core.KindRead, core.KindMemberSet}
+var copiedKinds = []engine.Kind{engine.KindPosted, engine.KindEdited, engine.KindReacted, engine.KindRead, engine.KindMemberSet}
 
 // eventsOf lists what happened to the messages and members of a room, in the order of time.
-func eventsOf(ctx context.Context, s *storage.Store, room core.ID) (list []roomEvent, err error) {
+func eventsOf(ctx context.Context, s *storage.Store, room engine.ID) (list []roomEvent, err error) {
 	for o, last := range s.Position().All() {
 		for e, err := range s.Events(o, 0, last) {
 			if err = cmp.Or(err, ctx.Err()); err != nil {
@@ -134,18 +134,18 @@ func eventsOf(ctx context.Context, s *storage.Store, room core.ID) (list []roomE
 }
 
 // add gives an event that happened at a stamp, or right after the one before it.
-func (o *roomCopier) add(at core.Stamp, kind core.Kind, user core.ID, payload any) error {
+func (o *roomCopier) add(at engine.Stamp, kind engine.Kind, user engine.ID, payload any) error {
 	return o.addTo(o.room, at, kind, user, payload)
 }
 
-func (o *roomCopier) addTo(room core.ID, at core.Stamp, kind core.Kind, user core.ID, payload any) error {
+func (o *roomCopier) addTo(room engine.ID, at engine.Stamp, kind engine.Kind, user engine.ID, payload any) error {
 	data, err := o.s.EncodePayload(payload)
 	if err != nil {
 		return err
 	}
 	o.seq++
 	o.stamp = max(o.stamp+1, at)
-	return o.give(&core.Event{Origin: o.Origin, Seq: o.seq, Stamp: o.stamp, Kind: kind, Room: room, User: user, Data: data})
+	return o.give(&engine.Event{Origin: o.Origin, Seq: o.seq, Stamp: o.stamp, Kind: kind, Room: room, User: user, Data: data})
 }
 
 // copy repeats an event of a message that the backup shows.
@@ -159,9 +159,9 @@ func (o *roomCopier) copy(e roomEvent) error {
 			return err
 		}
 		switch p := old.Payload.(type) {
-		case *core.Posted:
-			m, err := o.s.Message(o.Room, old.ID(), core.ID{})
-			if errors.Is(err, core.ErrNotFound) || m.Deleted {
+		case *engine.Posted:
+			m, err := o.s.Message(o.Room, old.ID(), engine.ID{})
+			if errors.Is(err, engine.ErrNotFound) || m.Deleted {
 				return nil
 			}
 			if err != nil {
@@ -171,25 +171,25 @@ func (o *roomCopier) copy(e roomEvent) error {
 			p.ThreadOnly = p.ThreadOnly && !p.ReplyTo.IsZero() // a deleted root is not copied
 			p.Data = o.translateData(p.Data)
 			err = o.add(e.stamp, old.Kind, old.User, p)
-			o.ids[old.ID()] = core.MakeID(o.stamp, o.Origin)
+			o.ids[old.ID()] = engine.MakeID(o.stamp, o.Origin)
 			if files := o.files[old.ID()]; err == nil && len(files) > 0 {
-				err = o.add(e.stamp, core.KindAttached, old.User, &core.Attached{Message: o.ids[old.ID()], Files: files})
+				err = o.add(e.stamp, engine.KindAttached, old.User, &engine.Attached{Message: o.ids[old.ID()], Files: files})
 			}
-			if err == nil && m.Stream == core.StreamOpen { // its writer does not know the copy
-				err = o.add(e.stamp, core.KindEdited, old.User, core.Interruption(o.ids[old.ID()], m.Body))
+			if err == nil && m.Stream == engine.StreamOpen { // its writer does not know the copy
+				err = o.add(e.stamp, engine.KindEdited, old.User, engine.Interruption(o.ids[old.ID()], m.Body))
 			}
 			return err
-		case *core.Edited:
+		case *engine.Edited:
 			p.Message, p.Mentions, p.Everyone = o.ids[p.Message], nil, false
 			return o.about(p.Message, e, old, p)
-		case *core.Reacted:
+		case *engine.Reacted:
 			p.Message = o.ids[p.Message]
 			return o.about(p.Message, e, old, p)
-		case *core.Read:
+		case *engine.Read:
 			p.Message = o.ids[p.Message]
 			return o.about(p.Message, e, old, p)
-		case *core.MemberSet:
-			if p.Role == core.RoleNone {
+		case *engine.MemberSet:
+			if p.Role == engine.RoleNone {
 				o.left = append(o.left, old.User)
 			}
 		}
@@ -199,12 +199,12 @@ func (o *roomCopier) copy(e roomEvent) error {
 
 // copyRemovals removes from the copy those who were removed from the original and did not return.
 // Otherwise an old token that claims the room would make them members again.
-func (o *roomCopier) copyRemovals(now core.Stamp) error {
-	slices.SortFunc(o.left, core.ID.Compare)
+func (o *roomCopier) copyRemovals(now engine.Stamp) error {
+	slices.SortFunc(o.left, engine.ID.Compare)
 	for _, user := range slices.Compact(o.left) {
 		role, err := o.s.Role(o.Room, user)
-		if err == nil && role == core.RoleNone {
-			err = o.add(now, core.KindMemberSet, user, &core.MemberSet{Role: role})
+		if err == nil && role == engine.RoleNone {
+			err = o.add(now, engine.KindMemberSet, user, &engine.MemberSet{Role: role})
 		}
 		if err != nil {
 			return err
@@ -214,7 +214,7 @@ func (o *roomCopier) copyRemovals(now core.Stamp) error {
 }
 
 // about gives an event about a message, unless that is not copied.
-func (o *roomCopier) about(message core.ID, e roomEvent, old *core.Event, payload any) error {
+func (o *roomCopier) about(message engine.ID, e roomEvent, old *engine.Event, payload any) error {
 	if message.IsZero() {
 		return nil
 	}
@@ -222,8 +222,8 @@ func (o *roomCopier) about(message core.ID, e roomEvent, old *core.Event, payloa
 }
 
 // open gives the copy its name and its members, as of now.
-func (o *roomCopier) open(ctx context.Context, r *core.Room) error {
-	now := core.StampAt(o.Now())
+func (o *roomCopier) open(ctx context.Context, r *engine.Room) error {
+	now := engine.StampAt(o.Now())
 	if err := o.copyRemovals(now); err != nil { // before a claim can find the copy
 		return err
 	}
@@ -233,34 +233,34 @@ func (o *roomCopier) open(ctx context.Context, r *core.Room) error {
 	}
 	// Messages can expire once the copy has a name, so its retention must be there by then. The key
 	// comes later, because a claim finds the copy by it.
-	isKey := func(r core.RecordSet) bool { return r.Type == core.RecordRoomKey }
+	isKey := func(r engine.RecordSet) bool { return r.Type == engine.RecordRoomKey }
 	if err := o.copyRecords(now, slices.DeleteFunc(slices.Clone(records), isKey), false); err != nil {
 		return err
 	}
-	if err := o.add(now, core.KindRoomUpdated, core.ID{}, &core.RoomUpdated{Name: &o.Name, Private: &r.Private}); err != nil {
+	if err := o.add(now, engine.KindRoomUpdated, engine.ID{}, &engine.RoomUpdated{Name: &o.Name, Private: &r.Private}); err != nil {
 		return err
 	}
 	if r.Title != "" {
-		if err := o.add(now, core.KindRoomDetails, core.ID{}, &core.RoomDetails{Title: &r.Title}); err != nil {
+		if err := o.add(now, engine.KindRoomDetails, engine.ID{}, &engine.RoomDetails{Title: &r.Title}); err != nil {
 			return err
 		}
 	}
 	if r.Default && o.Name == r.Name { // new accounts should not join a copy beside the original
-		if err := o.add(now, core.KindRoomDetails, core.ID{}, &core.RoomDetails{Default: &r.Default}); err != nil {
+		if err := o.add(now, engine.KindRoomDetails, engine.ID{}, &engine.RoomDetails{Default: &r.Default}); err != nil {
 			return err
 		}
 	}
 	for _, f := range o.files[o.Room] {
-		if err := o.add(now, core.KindAvatarSet, core.ID{}, &core.AvatarSet{Hash: f.Hash, Size: f.Size}); err != nil {
+		if err := o.add(now, engine.KindAvatarSet, engine.ID{}, &engine.AvatarSet{Hash: f.Hash, Size: f.Size}); err != nil {
 			return err
 		}
 	}
-	keys := slices.DeleteFunc(records, func(r core.RecordSet) bool { return !isKey(r) })
+	keys := slices.DeleteFunc(records, func(r engine.RecordSet) bool { return !isKey(r) })
 	if err := o.copyRecords(now, keys, o.Name == r.Name); err != nil {
 		return err
 	}
 	if r.Archived {
-		if err := o.add(now, core.KindRoomArchived, core.ID{}, &core.RoomArchived{Archived: true}); err != nil {
+		if err := o.add(now, engine.KindRoomArchived, engine.ID{}, &engine.RoomArchived{Archived: true}); err != nil {
 			return err
 		}
 	}
@@ -273,17 +273,17 @@ func (o *roomCopier) open(ctx context.Context, r *core.Room) error {
 	return o.copyReferring(ctx, now, lifecycle.Server) // last, so that members who act on a notice find the room
 }
 
-func (o *roomCopier) copyMembers(now core.Stamp) error {
-	for after := (core.ID{}); ; {
-		members, err := o.s.Members(o.Room, after, core.MaxPage)
+func (o *roomCopier) copyMembers(now engine.Stamp) error {
+	for after := (engine.ID{}); ; {
+		members, err := o.s.Members(o.Room, after, engine.MaxPage)
 		if err != nil || len(members) == 0 {
 			return err
 		}
 		for _, m := range members {
-			if core.HasID(o.without, m.ID) {
-				m.RoomRole = core.RoleNone
+			if engine.HasID(o.without, m.ID) {
+				m.RoomRole = engine.RoleNone
 			}
-			if err := o.add(now, core.KindMemberSet, m.ID, &core.MemberSet{Role: m.RoomRole}); err != nil {
+			if err := o.add(now, engine.KindMemberSet, m.ID, &engine.MemberSet{Role: m.RoomRole}); err != nil {
 				return err
 			}
 		}

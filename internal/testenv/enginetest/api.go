@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // API is a Node with the methods of package engine in front of those of the core. So the released
@@ -19,21 +18,21 @@ type API struct {
 }
 
 // OpenAPI is Open with the default configuration, after some changes.
-func OpenAPI(t testing.TB, changes ...func(*core.Config)) *API {
+func OpenAPI(t testing.TB, changes ...func(*engine.Config)) *API {
 	t.Helper()
-	var cfg core.Config
+	var cfg engine.Config
 	for _, change := range changes {
 		change(&cfg)
 	}
 	n := Open(t, cfg)
-	return &API{n.Facade(), n, t}
+	return &API{n.Engine, n, t}
 }
 
 // PlainTokens makes an engine accept "NAME ROOM ROOM ..." as the token of another backend.
-func PlainTokens(c *core.Config) {
-	c.External = func(token string) (core.ExternalUser, error) {
+func PlainTokens(c *engine.Config) {
+	c.External = func(token string) (engine.ExternalUser, error) {
 		words := strings.Fields(token)
-		return core.ExternalUser{Username: words[0], Rooms: words[1:]}, nil
+		return engine.ExternalUser{Username: words[0], Rooms: words[1:]}, nil
 	}
 }
 
@@ -47,9 +46,9 @@ func Numbered(prefix string, n int) string {
 }
 
 // Refusal returns the message of an error with a code, or ends the test.
-func Refusal(t testing.TB, err error, code core.Code) string {
+func Refusal(t testing.TB, err error, code engine.Code) string {
 	t.Helper()
-	var e *core.Error
+	var e *engine.Error
 	if !errors.As(err, &e) || e.Code != code {
 		t.Fatalf("got %v, want the code %s", err, code)
 	}

@@ -10,19 +10,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Frame is the part of a notice that tests of features compare.
 type Frame struct {
 	Type string
-	ID   core.ID
+	ID   engine.ID
 	Body string
 }
 
 // Client is the connection of a session. It keeps all frames.
 type Client struct {
-	Session *core.Session
+	Session *engine.Session
 
 	t       testing.TB
 	address netip.Addr
@@ -30,11 +30,11 @@ type Client struct {
 
 	mu     sync.Mutex
 	frames []Frame
-	code   core.CloseCode
+	code   engine.CloseCode
 }
 
 // AddClient opens a session that the end of the test closes.
-func (n *Node) AddClient(who *core.Identity) *Client {
+func (n *Node) AddClient(who *engine.Identity) *Client {
 	n.t.Helper()
 	c, err := n.ConnectFrom(who, netip.Addr{})
 	n.Must(err)
@@ -42,7 +42,7 @@ func (n *Node) AddClient(who *core.Identity) *Client {
 }
 
 // ConnectFrom is AddClient for a client with an address, which the engine may refuse.
-func (n *Node) ConnectFrom(who *core.Identity, address netip.Addr) (c *Client, err error) {
+func (n *Node) ConnectFrom(who *engine.Identity, address netip.Addr) (c *Client, err error) {
 	c = &Client{t: n.t, address: address, changed: make(chan struct{}, 1)}
 	if c.Session, err = n.Connect(n.t.Context(), who, c, jsonWire{}, ""); err == nil {
 		n.t.Cleanup(c.Session.Close)
@@ -57,13 +57,13 @@ func (jsonWire) Encode(notice any) []byte {
 	return text
 }
 
-// Address implements core.Located.
+// Address implements engine.Located.
 func (c *Client) Address() netip.Addr { return c.address }
 
-// Drained implements core.Conn.
+// Drained implements engine.Conn.
 func (c *Client) Drained(context.Context) error { return nil }
 
-// Send implements core.Conn.
+// Send implements engine.Conn.
 func (c *Client) Send(text []byte) {
 	var f Frame
 	if err := json.Unmarshal(text, &f); err != nil {
@@ -72,8 +72,8 @@ func (c *Client) Send(text []byte) {
 	c.change(func() { c.frames = append(c.frames, f) })
 }
 
-// Close implements core.Conn.
-func (c *Client) Close(code core.CloseCode, _ string) {
+// Close implements engine.Conn.
+func (c *Client) Close(code engine.CloseCode, _ string) {
 	c.change(func() { c.code = cmp.Or(c.code, code) })
 }
 
@@ -95,7 +95,7 @@ func (c *Client) Frames() []Frame {
 }
 
 // CloseCode returns zero until the engine closes the connection.
-func (c *Client) CloseCode() core.CloseCode {
+func (c *Client) CloseCode() engine.CloseCode {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.code
@@ -110,7 +110,7 @@ func (c *Client) Await(want Frame) {
 }
 
 // AwaitClose waits until the engine closes the connection, and checks the code.
-func (c *Client) AwaitClose(want core.CloseCode) {
+func (c *Client) AwaitClose(want engine.CloseCode) {
 	c.t.Helper()
 	if c.until(func() bool { return c.CloseCode() != 0 }); c.CloseCode() != want {
 		c.t.Fatalf("closed with %d, want %d", c.CloseCode(), want)

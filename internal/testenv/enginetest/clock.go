@@ -15,7 +15,7 @@ func NewClock() *Clock {
 	return c
 }
 
-// Now is for core.Config.
+// Now is for engine.Config.
 func (c *Clock) Now() time.Time { return time.Unix(0, c.nanos.Load()) }
 
 // Forward moves the clock.

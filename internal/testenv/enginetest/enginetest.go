@@ -1,7 +1,7 @@
 // Package enginetest is the fixture of tests that need an engine: a real store, by default in memory,
 // and an engine with cheap password hashes. The end of the test closes both.
 //
-//	n := enginetest.Open(t, core.Config{})
+//	n := enginetest.Open(t, engine.Config{})
 //	ann := n.AddUser("ann")
 //	m := n.AddPost(ann, n.AddRoom("hall", ann), "hello")
 //
@@ -21,8 +21,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lib/password"
 	"github.com/klatch-chat/klatch/storage"
@@ -30,7 +30,7 @@ import (
 
 // Node is an engine and its store. Its methods end the test on an error.
 type Node struct {
-	*core.Engine
+	*engine.Engine
 	Storage *storage.Store
 
 	// Dir and Options say where the store is. A test may change them between Stop and Start.
@@ -42,7 +42,7 @@ type Node struct {
 }
 
 // Open starts an engine on an empty store in memory.
-func Open(t testing.TB, cfg core.Config) *Node {
+func Open(t testing.TB, cfg engine.Config) *Node {
 	t.Helper()
 	return New(t, "", storage.Options{}).Start(cfg)
 }
@@ -76,7 +76,7 @@ func (n *Node) OpenStore() *storage.Store {
 
 // Start opens an engine; after [Node.Stop] that is a restart. cfg.Store is the node's store by
 // default, and cfg.Password the lowest cost.
-func (n *Node) Start(cfg core.Config) *Node {
+func (n *Node) Start(cfg engine.Config) *Node {
 	n.t.Helper()
 	if store := n.OpenStore(); cfg.Store == nil {
 		cfg.Store = store
@@ -87,7 +87,7 @@ func (n *Node) Start(cfg core.Config) *Node {
 	if n.Engine == nil {
 		n.t.Cleanup(n.Stop) // again, to stop before the cleanup of what cfg uses
 	}
-	n.Engine = (*core.Engine)(e)
+	n.Engine = e
 	n.OnStop(e.Close)
 	return n
 }
@@ -107,11 +107,8 @@ func (n *Node) Stop() {
 	}
 }
 
-// Facade returns the engine as the public packages take it.
-func (n *Node) Facade() *engine.Engine { return (*engine.Engine)(n.Engine) }
-
 // SignUp registers a user, and returns the sign-in as a token and as an identity.
-func (n *Node) SignUp(r accounts.Registering) (core.User, string, *core.Identity) {
+func (n *Node) SignUp(r accounts.Registering) (engine.User, string, *engine.Identity) {
 	n.t.Helper()
 	user, token, _, err := accounts.Register(context.Background(), n.Engine, r)
 	n.Must(err)
@@ -119,7 +116,7 @@ func (n *Node) SignUp(r accounts.Registering) (core.User, string, *core.Identity
 }
 
 // Identify authenticates a token.
-func (n *Node) Identify(token string) *core.Identity {
+func (n *Node) Identify(token string) *engine.Identity {
 	n.t.Helper()
 	who, err := n.Authenticate(context.Background(), token)
 	n.Must(err)
@@ -127,17 +124,17 @@ func (n *Node) Identify(token string) *core.Identity {
 }
 
 // AddUser registers a user with the password "password-"+name.
-func (n *Node) AddUser(name string) *core.Identity {
+func (n *Node) AddUser(name string) *engine.Identity {
 	n.t.Helper()
 	_, _, who := n.SignUp(accounts.Registering{Username: name, Password: "password-" + name})
 	return who
 }
 
 // AddAdmin creates an administrator with the password "password-"+name, and signs them in.
-func (n *Node) AddAdmin(name string) *core.Identity {
+func (n *Node) AddAdmin(name string) *engine.Identity {
 	n.t.Helper()
 	account := accounts.NewAccount{Username: name, Password: "password-" + name, Admin: true}
-	_, _, err := accounts.AddAccount(context.Background(), n.Engine, core.TheOperator, account)
+	_, _, err := accounts.AddAccount(context.Background(), n.Engine, engine.TheOperator, account)
 	n.Must(err)
 	_, token, err := accounts.Login(context.Background(), n.Engine, name, account.Password, "")
 	n.Must(err)
@@ -145,7 +142,7 @@ func (n *Node) AddAdmin(name string) *core.Identity {
 }
 
 // AddRoom creates a public room. The first member creates it, and the others join.
-func (n *Node) AddRoom(name string, members ...*core.Identity) core.ID {
+func (n *Node) AddRoom(name string, members ...*engine.Identity) engine.ID {
 	n.t.Helper()
 	room, _, err := rooms.CreateRoom(context.Background(), n.Engine, members[0], rooms.NewRoom{Name: name})
 	n.Must(err)
@@ -157,28 +154,28 @@ func (n *Node) AddRoom(name string, members ...*core.Identity) core.ID {
 }
 
 // AddPost posts a message.
-func (n *Node) AddPost(who *core.Identity, room core.ID, body string) core.Message {
+func (n *Node) AddPost(who *engine.Identity, room engine.ID, body string) engine.Message {
 	n.t.Helper()
-	m, _, err := n.Post(context.Background(), who, core.NewMessage{Room: room, Body: body})
+	m, _, err := n.Post(context.Background(), who, engine.NewMessage{Room: room, Body: body})
 	n.Must(err)
 	return m
 }
 
 // AddBot creates a bot that is a member of some rooms.
-func (n *Node) AddBot(name string, in ...core.ID) *core.Identity {
+func (n *Node) AddBot(name string, in ...engine.ID) *engine.Identity {
 	n.t.Helper()
-	a, _, err := accounts.AddAccount(context.Background(), n.Engine, core.TheOperator, accounts.NewAccount{Username: name, Bot: true})
+	a, _, err := accounts.AddAccount(context.Background(), n.Engine, engine.TheOperator, accounts.NewAccount{Username: name, Bot: true})
 	n.Must(err)
 	for _, room := range in {
-		n.Succeeds(n.Facade().AdminSetMember(context.Background(), core.TheOperator, room, a.ID, core.RoleMember))
+		n.Succeeds(roomadmin.AdminSetMember(context.Background(), n.Engine, engine.TheOperator, room, a.ID, engine.RoleMember))
 	}
-	return &core.Identity{User: a.ID}
+	return &engine.Identity{User: a.ID}
 }
 
 // Learn applies the events that another node has and this one lacks, as a link would carry them.
 func (n *Node) Learn(from *Node) {
 	n.t.Helper()
-	var events []*core.Event
+	var events []*engine.Event
 	for origin, seq := range from.Storage.Position().All() {
 		for entry, err := range from.Storage.Events(origin, n.Storage.Position().Seq(origin), seq) {
 			n.Must(err)
@@ -186,7 +183,7 @@ func (n *Node) Learn(from *Node) {
 			n.Must(err)
 			encoded, err := ev.AppendBinary(nil)
 			n.Must(err)
-			ev, err = core.ParseEvent(encoded)
+			ev, err = engine.ParseEvent(encoded)
 			n.Must(err)
 			events = append(events, ev)
 		}

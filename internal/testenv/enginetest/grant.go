@@ -5,7 +5,7 @@ import (
 	"encoding/base64"
 	"net/url"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // GrantVerifier is the PKCE verifier of GrantRequest.
@@ -17,7 +17,7 @@ func GrantRequest(name string) url.Values {
 	const redirect = "https://agent.example/callback"
 	encode, challenge := base64.RawURLEncoding.EncodeToString, sha256.Sum256([]byte(GrantVerifier))
 	return url.Values{
-		"client_id":     {"mcp." + encode([]byte(name)) + "." + core.DerivedID("oauth", redirect).String()},
+		"client_id":     {"mcp." + encode([]byte(name)) + "." + engine.DerivedID("oauth", redirect).String()},
 		"response_type": {"code"}, "redirect_uri": {redirect}, "state": {"a&b"},
 		"code_challenge": {encode(challenge[:])}, "code_challenge_method": {"S256"},
 	}

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
@@ -21,7 +21,7 @@ type Mailbox struct {
 }
 
 // OpenMailbox lets an engine send mail until the test ends.
-func OpenMailbox(t testing.TB, e *core.Engine) *Mailbox {
+func OpenMailbox(t testing.TB, e *engine.Engine) *Mailbox {
 	b := &Mailbox{}
 	stop, err := email.Feature.Start(e, feature.Settings{email.Config{PageURL: "https://chat.example.org", Connections: 1, Send: func(_ context.Context, m email.Message) error {
 		b.mu.Lock()
@@ -34,7 +34,7 @@ func OpenMailbox(t testing.TB, e *core.Engine) *Mailbox {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.Mailer = core.Slot[email.Mailer](e).Load()
+	b.Mailer = engine.Slot[email.Mailer](e).Load()
 	t.Cleanup(func() { _ = stop() })
 	return b
 }

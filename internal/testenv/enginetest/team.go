@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/audit"
@@ -27,8 +27,8 @@ import (
 type Team struct {
 	*Node
 	T                   *testing.T
-	Root, Ann, Bob, Cyd *core.Identity
-	Tea                 core.ID      // the room of Ann, with Bob
+	Root, Ann, Bob, Cyd *engine.Identity
+	Tea                 engine.ID    // the room of Ann, with Bob
 	Ahead               atomic.Int64 // nanoseconds that are added to the clock
 
 	operations map[string]feature.Operation
@@ -49,7 +49,7 @@ func NewTeam(t *testing.T, more ...feature.Feature) *Team {
 			x.operations[op.ID] = op
 		}
 	}
-	x.Node = Open(t, core.Config{Now: func() time.Time { return time.Now().Add(time.Duration(x.Ahead.Load())) }})
+	x.Node = Open(t, engine.Config{Now: func() time.Time { return time.Now().Add(time.Duration(x.Ahead.Load())) }})
 	x.Root, x.Ann, x.Bob, x.Cyd = x.AddAdmin("root"), x.AddUser("ann"), x.AddUser("bob"), x.AddUser("cyd")
 	x.Tea = x.AddRoom("tea", x.Ann, x.Bob)
 	return x
@@ -62,7 +62,7 @@ func (x *Team) Try(c feature.Call, id, input string) (string, error) {
 	if !found {
 		x.T.Fatalf("no operation %s: pass its feature to NewTeam", id)
 	}
-	c.Engine, c.Room, c.Limit = x.Engine, cmp.Or(c.Room, x.Tea), core.MaxPage
+	c.Engine, c.Room, c.Limit = x.Engine, cmp.Or(c.Room, x.Tea), engine.MaxPage
 	out, err := op.Serve(x.T.Context(), &c, func(in any) error { return json.Unmarshal([]byte(input), in) })
 	text, _ := json.Marshal(out)
 	if a, ok := out.(interface{ AppendJSON([]byte) ([]byte, error) }); ok {
@@ -82,9 +82,9 @@ func (x *Team) Do(c feature.Call, id, input string) string {
 }
 
 // Refused checks that an operation fails with a code.
-func (x *Team) Refused(c feature.Call, id, input string, code core.Code) {
+func (x *Team) Refused(c feature.Call, id, input string, code engine.Code) {
 	x.T.Helper()
-	if _, err := x.Try(c, id, input); err == nil || core.AsError(err).Code != code {
+	if _, err := x.Try(c, id, input); err == nil || engine.AsError(err).Code != code {
 		x.T.Errorf("%s %s: %v, want %s", id, input, err, code)
 	}
 }
@@ -98,8 +98,8 @@ func (x *Team) Shows(c feature.Call, id, text string, want bool) {
 }
 
 // IDIn returns the field id of an output, or else its field room.
-func (x *Team) IDIn(output string) core.ID {
-	var o struct{ ID, Room core.ID }
+func (x *Team) IDIn(output string) engine.ID {
+	var o struct{ ID, Room engine.ID }
 	if err := json.Unmarshal([]byte(output), &o); err != nil {
 		x.T.Fatal(err)
 	}
@@ -107,31 +107,31 @@ func (x *Team) IDIn(output string) core.ID {
 }
 
 // As returns a user's call.
-func As(who *core.Identity) feature.Call { return feature.Call{Who: who} }
+func As(who *engine.Identity) feature.Call { return feature.Call{Who: who} }
 
 // Naming returns a call whose path names a user.
-func Naming(who *core.Identity, user string) feature.Call {
+func Naming(who *engine.Identity, user string) feature.Call {
 	return feature.Call{Who: who, Path: map[string]string{"user": user, "blocked": user}}
 }
 
 // Managing returns Root's call below /admin, about a user.
-func (x *Team) Managing(user core.ID) feature.Call {
+func (x *Team) Managing(user engine.ID) feature.Call {
 	return feature.Call{Who: x.Root, Admin: true, User: user}
 }
 
 // GiveAddress gives a user the address NAME@example.org.
-func (x *Team) GiveAddress(user core.ID, name string, verified bool) {
+func (x *Team) GiveAddress(user engine.ID, name string, verified bool) {
 	x.T.Helper()
 	x.Do(x.Managing(user), "adminSetEmail", `{"email":"`+name+`@Example.org"}`)
 	if verified {
-		_, err := x.Write(x.T.Context(), func(b *core.Batch) error { return email.Verify(b, user) })
+		_, err := x.Write(x.T.Context(), func(b *engine.Batch) error { return email.Verify(b, user) })
 		x.Must(err)
 	}
 }
 
 // AddUnclaimed creates an account with an unverified address and no password.
-func (x *Team) AddUnclaimed(name string) core.ID {
-	user := x.IDIn(x.Do(x.Managing(core.ID{}), "adminAddUser", `{"username":"`+name+`"}`))
+func (x *Team) AddUnclaimed(name string) engine.ID {
+	user := x.IDIn(x.Do(x.Managing(engine.ID{}), "adminAddUser", `{"username":"`+name+`"}`))
 	x.GiveAddress(user, name, false)
 	return user
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
@@ -17,7 +17,7 @@ import (
 )
 
 // PostGIF posts a link to a GIF, and waits for its preview if previews are on. The node fetches until the test ends.
-func PostGIF(t testing.TB, e *core.Engine, author *core.Identity, room core.ID) core.ID {
+func PostGIF(t testing.TB, e *engine.Engine, author *engine.Identity, room engine.ID) engine.ID {
 	t.Helper()
 	must := func(err error) {
 		if err != nil {
@@ -32,7 +32,7 @@ func PostGIF(t testing.TB, e *core.Engine, author *core.Identity, room core.ID) 
 	}})
 	must(err)
 	t.Cleanup(func() { must(stop()) })
-	m, _, err := e.Post(t.Context(), author, core.NewMessage{Room: room, Body: site.URL + "/cat.gif"})
+	m, _, err := e.Post(t.Context(), author, engine.NewMessage{Room: room, Body: site.URL + "/cat.gif"})
 	must(err)
 	for timeout, tick := time.After(time.Minute), time.Tick(time.Millisecond); ; {
 		r, err := linkpreview.Of(e, room, m.ID)

@@ -4,24 +4,24 @@ import (
 	"encoding/json"
 	"reflect"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/jsonid"
 )
 
 // customTypes has a tag for each type whose JSON does not follow from its kind, or that has
 // few values.
 var customTypes = map[reflect.Type]string{
-	reflect.TypeFor[core.ID]():          "Id",
-	reflect.TypeFor[core.Time]():        "Time",
-	reflect.TypeFor[core.Role]():        "RoleInRoom",
-	reflect.TypeFor[core.Code]():        "Code",
-	reflect.TypeFor[core.Durability]():  "Durability",
-	reflect.TypeFor[core.RightName]():   "Right",
-	reflect.TypeFor[core.Status]():      "type=string,enum=online|away|busy|offline",
-	reflect.TypeFor[core.StreamState](): "type=string,enum=open|finished|interrupted",
-	reflect.TypeFor[core.AppData]():     "",
-	reflect.TypeFor[jsonid.ID]():        "type=string|integer",
-	reflect.TypeFor[json.RawMessage]():  "",
+	reflect.TypeFor[engine.ID]():          "Id",
+	reflect.TypeFor[engine.Time]():        "Time",
+	reflect.TypeFor[engine.Role]():        "RoleInRoom",
+	reflect.TypeFor[engine.Code]():        "Code",
+	reflect.TypeFor[engine.Durability]():  "Durability",
+	reflect.TypeFor[engine.RightName]():   "Right",
+	reflect.TypeFor[engine.Status]():      "type=string,enum=online|away|busy|offline",
+	reflect.TypeFor[engine.StreamState](): "type=string,enum=open|finished|interrupted",
+	reflect.TypeFor[engine.AppData]():     "",
+	reflect.TypeFor[jsonid.ID]():          "type=string|integer",
+	reflect.TypeFor[json.RawMessage]():    "",
 }
 
 var stringType = Types{"string"}

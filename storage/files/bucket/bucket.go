@@ -50,7 +50,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
@@ -81,14 +81,14 @@ func NewWithTransport(text string, configure func(*http.Transport)) (*Bucket, er
 }
 
 // Where implements files.Backend.
-func (b *Bucket) Where(h core.FileHash) string {
+func (b *Bucket) Where(h engine.FileHash) string {
 	return strings.TrimRight(b.url, "/") + "/" + hex.EncodeToString(h[:])
 }
 
-func (b *Bucket) folder(h core.FileHash) string { return b.prefix + hex.EncodeToString(h[:]) + "/" }
+func (b *Bucket) folder(h engine.FileHash) string { return b.prefix + hex.EncodeToString(h[:]) + "/" }
 
 // objects returns all objects of a content, the newest last.
-func (b *Bucket) objects(ctx context.Context, h core.FileHash) (list []minio.ObjectInfo, err error) {
+func (b *Bucket) objects(ctx context.Context, h engine.FileHash) (list []minio.ObjectInfo, err error) {
 	for o, err := range b.list(ctx, b.folder(h)) {
 		if err != nil {
 			return nil, err
@@ -98,10 +98,10 @@ func (b *Bucket) objects(ctx context.Context, h core.FileHash) (list []minio.Obj
 	return list, nil
 }
 
-func (b *Bucket) newest(ctx context.Context, h core.FileHash) (minio.ObjectInfo, error) {
+func (b *Bucket) newest(ctx context.Context, h engine.FileHash) (minio.ObjectInfo, error) {
 	list, err := b.objects(ctx, h)
 	if err == nil && len(list) == 0 {
-		err = core.ErrNotFound
+		err = engine.ErrNotFound
 	}
 	if err != nil {
 		return minio.ObjectInfo{}, err
@@ -110,13 +110,13 @@ func (b *Bucket) newest(ctx context.Context, h core.FileHash) (minio.ObjectInfo,
 }
 
 // Stat implements files.Backend.
-func (b *Bucket) Stat(ctx context.Context, h core.FileHash) (files.Info, error) {
+func (b *Bucket) Stat(ctx context.Context, h engine.FileHash) (files.Info, error) {
 	o, err := b.newest(ctx, h)
 	return files.Info{Size: o.Size, Placed: o.LastModified}, err
 }
 
 // Place implements files.Backend.
-func (b *Bucket) Place(ctx context.Context, h core.FileHash, path string) (err error) {
+func (b *Bucket) Place(ctx context.Context, h engine.FileHash, path string) (err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -154,7 +154,7 @@ func (b *Bucket) remove(ctx context.Context, list []minio.ObjectInfo, which func
 }
 
 // Remove implements files.Backend.
-func (b *Bucket) Remove(ctx context.Context, h core.FileHash, before time.Time) (bool, error) {
+func (b *Bucket) Remove(ctx context.Context, h engine.FileHash, before time.Time) (bool, error) {
 	list, err := b.objects(ctx, h)
 	if err != nil || len(list) == 0 || !list[len(list)-1].LastModified.Before(before) {
 		return false, err
@@ -168,8 +168,8 @@ func (b *Bucket) Remove(ctx context.Context, h core.FileHash, before time.Time) 
 }
 
 // Walk implements files.Backend.
-func (b *Bucket) Walk(ctx context.Context, fn func(core.FileHash, files.Info) error) error {
-	var last core.FileHash
+func (b *Bucket) Walk(ctx context.Context, fn func(engine.FileHash, files.Info) error) error {
+	var last engine.FileHash
 	var info files.Info
 	some := false
 	for o, err := range b.list(ctx, b.prefix) {
@@ -200,7 +200,7 @@ func skipped(err error) error {
 	return err
 }
 
-func hashOf(key string) (h core.FileHash, ok bool) {
+func hashOf(key string) (h engine.FileHash, ok bool) {
 	name, _, found := strings.Cut(key, "/")
 	if !found || len(name) != hex.EncodedLen(len(h)) {
 		return h, false

@@ -19,7 +19,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
@@ -79,7 +79,7 @@ func trust(t *http.Transport, file string) error {
 // ErrDeleteRefused only if everything else works.
 func (b *Bucket) Check(ctx context.Context) error {
 	content := []byte("klatch tries whether it can write here: " + rand.Text())
-	h := core.FileHash(sha256.Sum256(content))
+	h := engine.FileHash(sha256.Sum256(content))
 	if err := b.put(ctx, b.folder(h)+"check", content); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (b *Bucket) Check(ctx context.Context) error {
 	if _, gone := b.Remove(ctx, h, time.Now().Add(365*24*time.Hour)); err == nil { // whatever the server's clock says
 		err = gone
 	}
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		err = fmt.Errorf("the bucket %s does not list what was just written: klatch needs a server with strong consistency", b.url)
 	}
 	return err
@@ -111,7 +111,7 @@ func (b *Bucket) explain(err error) error {
 	var host x509.HostnameError
 	switch {
 	case said.Code == "NoSuchKey":
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	case said.Code == "NoSuchBucket":
 		remedy = "correct the URL, or create the bucket " + b.name
 	case said.Code == "InvalidAccessKeyId" || said.Code == "SignatureDoesNotMatch" || said.Code == "InvalidToken" || said.Code == "ExpiredToken":

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
@@ -41,21 +41,21 @@ func parsePointer(b []byte) (p pointer, ok bool) {
 // pointers caches the pointers that were used last.
 type pointers struct {
 	mu    sync.Mutex
-	known map[core.FileHash]pointer
+	known map[engine.FileHash]pointer
 }
 
-func (c *pointers) get(h core.FileHash) (p pointer, ok bool) {
+func (c *pointers) get(h engine.FileHash) (p pointer, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p, ok = c.known[h]
 	return p, ok
 }
 
-func (c *pointers) set(h core.FileHash, p pointer) {
+func (c *pointers) set(h engine.FileHash, p pointer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.known == nil {
-		c.known = map[core.FileHash]pointer{}
+		c.known = map[engine.FileHash]pointer{}
 	}
 	for other := range c.known { // evicts at random
 		if len(c.known) < maxCached {
@@ -66,30 +66,30 @@ func (c *pointers) set(h core.FileHash, p pointer) {
 	c.known[h] = p
 }
 
-func (b *Bucket) pointerKey(h core.FileHash) string {
+func (b *Bucket) pointerKey(h engine.FileHash) string {
 	return b.prefix + pointersDir + hex.EncodeToString(h[:])
 }
 
-func (b *Bucket) readPointer(ctx context.Context, h core.FileHash) (pointer, error) {
+func (b *Bucket) readPointer(ctx context.Context, h engine.FileHash) (pointer, error) {
 	text, err := b.get(ctx, b.pointerKey(h), maxPointer)
 	if err != nil {
 		return pointer{}, err
 	}
 	p, ok := parsePointer(text)
 	if !ok {
-		return p, core.ErrNotFound
+		return p, engine.ErrNotFound
 	}
 	return p, nil
 }
 
 // writePointer reports no failure: the next reader lists the folder, and tries again.
-func (b *Bucket) writePointer(ctx context.Context, h core.FileHash, p pointer) {
+func (b *Bucket) writePointer(ctx context.Context, h engine.FileHash, p pointer) {
 	b.pointers.set(h, p)
 	_ = b.put(ctx, b.pointerKey(h), p.encode())
 }
 
 // Open implements files.Backend. The content is read while ctx lasts.
-func (b *Bucket) Open(ctx context.Context, h core.FileHash) (io.ReadSeekCloser, error) {
+func (b *Bucket) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	r := &reader{download: download{b: b, ctx: ctx}, hash: h}
 	if err := r.find(); err != nil {
 		_ = r.Close()
@@ -110,7 +110,7 @@ func (r *reader) find() error {
 	}
 	stored, err := r.b.readPointer(r.ctx, r.hash)
 	if err == nil {
-		if err = core.ErrNotFound; stored != cached {
+		if err = engine.ErrNotFound; stored != cached {
 			err = r.follow(stored)
 		}
 	}
@@ -145,7 +145,7 @@ func (r *reader) follow(p pointer) error {
 		size = info.Size
 	}
 	if size != p.size {
-		return core.ErrNotFound
+		return engine.ErrNotFound
 	}
 	r.b.pointers.set(r.hash, p)
 	return nil

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
@@ -13,7 +13,7 @@ import (
 // object that has replaced this one.
 type reader struct {
 	download
-	hash   core.FileHash
+	hash   engine.FileHash
 	size   int64
 	offset int64 // of the next Read. The download follows only then, so seeking there and back is free.
 }
@@ -37,7 +37,7 @@ func (r *reader) Read(p []byte) (int, error) {
 		r.at = r.offset
 	}
 	n, err := r.download.Read(p)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		if o, lookup := r.b.newest(r.ctx, r.hash); lookup != nil {
 			err = lookup
 		} else if o.Size == r.size {
@@ -49,7 +49,7 @@ func (r *reader) Read(p []byte) (int, error) {
 	switch {
 	case n > 0 || err == nil:
 		return n, nil
-	case errors.Is(err, files.ErrUnreachable) || errors.Is(err, core.ErrNotFound):
+	case errors.Is(err, files.ErrUnreachable) || errors.Is(err, engine.ErrNotFound):
 		return 0, err
 	case err == io.EOF:
 		err = io.ErrUnexpectedEOF

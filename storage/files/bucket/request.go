@@ -9,7 +9,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -83,7 +83,7 @@ func (b *Bucket) list(ctx context.Context, prefix string) iter.Seq2[minio.Object
 				done = true
 				return ctx.Err() // the library ends silently with its context
 			})
-			if errors.Is(err, core.ErrNotFound) { // the server took the bucket's name for that of an object
+			if errors.Is(err, engine.ErrNotFound) { // the server took the bucket's name for that of an object
 				err = fmt.Errorf("the bucket %s cannot be listed: if its name is in the host name, add ?%s to the URL", b.url, virtualQuery)
 			}
 			if err != nil {
@@ -111,7 +111,7 @@ func (b *Bucket) delete(ctx context.Context, key string) error {
 	switch r := response(err); {
 	case r.Code == "AccessDenied", r.Code == "ObjectLockedByBucketPolicy": // the second is R2's
 		return fmt.Errorf("the bucket %s: %w: allow these credentials to delete, or wait until the lock expires (%w)", b.url, ErrDeleteRefused, r)
-	case attempts > 1 && errors.Is(err, core.ErrNotFound): // only the response was lost
+	case attempts > 1 && errors.Is(err, engine.ErrNotFound): // only the response was lost
 		return nil
 	}
 	return err

@@ -7,7 +7,7 @@ import { at, room } from "./make.ts";
 
 type Step = "read" | "mark" | "mark elsewhere";
 
-/** One room's marker and mark, as internal/core/markers_unread.go keeps them. */
+/** One room's marker and mark, as engine/markers_unread.go keeps them. */
 class Account {
   marker = "01";
   mark = "";

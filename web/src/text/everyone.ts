@@ -1,2 +1,2 @@
-/** The names that mention the whole room (internal/core/mentions.go). */
+/** The names that mention the whole room (engine/mentions.go). */
 export const everyoneNames = ["room", "channel", "everyone", "all", "here"];

@@ -39,7 +39,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
@@ -58,23 +58,23 @@ const (
 )
 
 // records have the webhook's id as their key.
-var records = core.RecordType[record]{
+var records = engine.RecordType[record]{
 	Name: "webhook.incoming", Owner: lifecycle.Server, Limit: limit, NoCopy: true,
 	Refs: lifecycle.Refs{"room": lifecycle.WeakRoom, "bot": lifecycle.WeakUser, "by": lifecycle.WeakUser},
 }
 
-var ofServer core.RecordOwner
+var ofServer engine.RecordOwner
 
 type record struct {
-	Room  core.ID   `json:"room"`
-	Bot   core.ID   `json:"bot"`
-	Label string    `json:"label,omitempty"`
-	By    core.ID   `json:"by,omitzero"`
-	At    core.Time `json:"at"`
+	Room  engine.ID   `json:"room"`
+	Bot   engine.ID   `json:"bot"`
+	Label string      `json:"label,omitempty"`
+	By    engine.ID   `json:"by,omitzero"`
+	At    engine.Time `json:"at"`
 }
 
 // idOf hashes a token. A token has 128 random bits, so it needs neither a salt nor a slow hash.
-func idOf(token string) core.ID { return core.DerivedID("incoming webhook", token) }
+func idOf(token string) engine.ID { return engine.DerivedID("incoming webhook", token) }
 
 // Feature is the feature.
 var Feature = feature.Feature{
@@ -85,7 +85,7 @@ var Feature = feature.Feature{
 		Method: "POST", Path: "/admin/incoming-webhooks", Creates: true, Command: "add", Secret: "url",
 		Help:    "The URL is a secret and is not shown again. Give it to a tool as its Slack or Mattermost webhook.",
 		Samples: []string{`general --as alerts --label "Alertmanager"`, "--quiet general"},
-		Example: `{"room":"{room}"}`, Errors: []core.Code{core.CodeConflict}, Handler: feature.Handle(add),
+		Example: `{"room":"{room}"}`, Errors: []engine.Code{engine.CodeConflict}, Handler: feature.Handle(add),
 	}, {
 		ID: "adminListIncomingWebhooks", Access: feature.Admin, Summary: "List the incoming webhooks, oldest first, without their tokens",
 		Method: "GET", Path: "/admin/incoming-webhooks", Command: "list", Handler: feature.Handle(list),
@@ -112,17 +112,17 @@ type NewIncomingWebhook struct {
 
 // IncomingWebhook is a URL at which a tool posts to a room.
 type IncomingWebhook struct {
-	ID       core.ID `json:"id"`
-	Room     core.ID `json:"room"`
-	RoomName string  `json:"room_name"` // empty for a direct room
-	Bot      core.ID `json:"bot"`
-	BotName  string  `json:"bot_name"`
-	Label    string  `json:"label,omitempty"`
+	ID       engine.ID `json:"id"`
+	Room     engine.ID `json:"room"`
+	RoomName string    `json:"room_name"` // empty for a direct room
+	Bot      engine.ID `json:"bot"`
+	BotName  string    `json:"bot_name"`
+	Label    string    `json:"label,omitempty"`
 	// State is active, or why the webhook refuses posts. bot_disabled includes a ban.
-	State     string    `json:"state" schema:"enum=active|room_archived|bot_removed|bot_disabled"`
-	CreatedAt core.Time `json:"created_at"`
+	State     string      `json:"state" schema:"enum=active|room_archived|bot_removed|bot_disabled"`
+	CreatedAt engine.Time `json:"created_at"`
 	// By is the administrator who created it; absent for the operator.
-	By core.ID `json:"by,omitzero"`
+	By engine.ID `json:"by,omitzero"`
 }
 
 const (
@@ -146,22 +146,22 @@ type IncomingWebhookList struct {
 }
 
 // errEnded is for a webhook whose room or bot is deleted.
-var errEnded = &core.Error{Code: core.CodeNotFound, Message: "the room or the bot of this webhook is deleted: create another webhook"}
+var errEnded = &engine.Error{Code: engine.CodeNotFound, Message: "the room or the bot of this webhook is deleted: create another webhook"}
 
-// describe returns a webhook with its present state. It returns core.ErrNotCaughtUp if the room or
+// describe returns a webhook with its present state. It returns engine.ErrNotCaughtUp if the room or
 // bot is still on its way from another node.
-func describe(e *core.Engine, id core.ID, r record) (IncomingWebhook, error) {
+func describe(e *engine.Engine, id engine.ID, r record) (IncomingWebhook, error) {
 	store := e.Store()
 	known, err := store.RoomExists(r.Room) // also if it is deleted
 	if err != nil {
 		return IncomingWebhook{}, err
 	}
 	bot, err := store.Account(r.Bot)
-	if !known || errors.Is(err, core.ErrNotFound) {
-		return IncomingWebhook{}, core.ErrNotCaughtUp
+	if !known || errors.Is(err, engine.ErrNotFound) {
+		return IncomingWebhook{}, engine.ErrNotCaughtUp
 	}
 	room, roomErr := store.Room(r.Room)
-	if bot.Deleted || errors.Is(roomErr, core.ErrNotFound) {
+	if bot.Deleted || errors.Is(roomErr, engine.ErrNotFound) {
 		return IncomingWebhook{}, errEnded
 	}
 	role, roleErr := store.Role(r.Room, r.Bot)
@@ -170,9 +170,9 @@ func describe(e *core.Engine, id core.ID, r record) (IncomingWebhook, error) {
 		Label: r.Label, State: active, CreatedAt: r.At, By: r.By,
 	}
 	switch {
-	case e.Refuses(&core.Identity{User: r.Bot}):
+	case e.Refuses(&engine.Identity{User: r.Bot}):
 		w.State = botDisabled
-	case role == core.RoleNone:
+	case role == engine.RoleNone:
 		w.State = botRemoved
 	case room.Archived:
 		w.State = roomArchived
@@ -181,14 +181,14 @@ func describe(e *core.Engine, id core.ID, r record) (IncomingWebhook, error) {
 }
 
 // readAll returns the webhooks, and the keys of those that have ended.
-func readAll(e *core.Engine) (live []IncomingWebhook, ended []string, err error) {
+func readAll(e *engine.Engine) (live []IncomingWebhook, ended []string, err error) {
 	all, err := records.List(e.Store(), ofServer)
 	if err != nil {
 		return nil, nil, err
 	}
 	live = make([]IncomingWebhook, 0, len(all))
 	for _, r := range all {
-		id, err := core.ParseID(r.Key)
+		id, err := engine.ParseID(r.Key)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the id of an incoming webhook: %w", err)
 		}
@@ -197,7 +197,7 @@ func readAll(e *core.Engine) (live []IncomingWebhook, ended []string, err error)
 			live = append(live, w)
 		case errEnded:
 			ended = append(ended, r.Key)
-		case core.ErrNotCaughtUp:
+		case engine.ErrNotCaughtUp:
 		default:
 			return nil, nil, err
 		}
@@ -212,7 +212,7 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (IncomingWebhookLi
 }
 
 func conflict(format string, args ...any) error {
-	return &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf(format, args...)}
+	return &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf(format, args...)}
 }
 
 func add(ctx context.Context, c *feature.Call, in NewIncomingWebhook) (made CreatedIncomingWebhook, err error) {
@@ -236,7 +236,7 @@ func add(ctx context.Context, c *feature.Call, in NewIncomingWebhook) (made Crea
 	made.Token = tokenPrefix + strings.ToLower(rand.Text())
 	made.Path = pathPrefix + made.Token
 	id, r := idOf(made.Token), record{Room: room.ID, Bot: bot, Label: in.Label, By: c.Who.User}
-	err = c.Update(ctx, func(u *core.Update) error {
+	err = c.Update(ctx, func(u *engine.Update) error {
 		r.At = u.Now()
 		return records.Set(u, ofServer, id.String(), r)
 	})
@@ -256,7 +256,7 @@ func makeSpace(ctx context.Context, c *feature.Call) error {
 	if len(ended) == 0 {
 		return err
 	}
-	return c.Update(ctx, func(u *core.Update) error {
+	return c.Update(ctx, func(u *engine.Update) error {
 		for _, key := range ended {
 			if err := records.Remove(u, ofServer, key); err != nil {
 				return err
@@ -267,9 +267,9 @@ func makeSpace(ctx context.Context, c *feature.Call) error {
 }
 
 // botIn returns the bot of a name, and makes it a member of a room.
-func botIn(ctx context.Context, c *feature.Call, room core.Room, name string) (core.ID, error) {
+func botIn(ctx context.Context, c *feature.Call, room engine.Room, name string) (engine.ID, error) {
 	bot, err := c.Engine.FindUser(name)
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		bot, err = createBot(ctx, c, room, name)
 	}
 	switch {
@@ -277,38 +277,38 @@ func botIn(ctx context.Context, c *feature.Call, room core.Room, name string) (c
 		return bot.ID, err
 	case !bot.Bot:
 		return bot.ID, conflict("%s is a person's account: choose another name for the bot", bot.Username)
-	case c.Engine.Refuses(&core.Identity{User: bot.ID}):
+	case c.Engine.Refuses(&engine.Identity{User: bot.ID}):
 		return bot.ID, conflict("the bot %s is disabled, banned or deleted: enable it, or choose another", bot.Username)
 	}
 	role, err := c.Engine.Store().Role(room.ID, bot.ID)
-	if err == nil && role == core.RoleNone {
-		_, err = roomadmin.AdminSetMember(ctx, c.Engine, c.Who, room.ID, bot.ID, core.RoleMember)
+	if err == nil && role == engine.RoleNone {
+		_, err = roomadmin.AdminSetMember(ctx, c.Engine, c.Who, room.ID, bot.ID, engine.RoleMember)
 	}
 	return bot.ID, err
 }
 
-func createBot(ctx context.Context, c *feature.Call, room core.Room, name string) (core.User, error) {
-	if _, err := core.ParseID(name); err == nil {
-		return core.User{}, feature.Invalid("bot", "unknown", "no account has this id")
+func createBot(ctx context.Context, c *feature.Call, room engine.Room, name string) (engine.User, error) {
+	if _, err := engine.ParseID(name); err == nil {
+		return engine.User{}, feature.Invalid("bot", "unknown", "no account has this id")
 	}
 	if room.Direct {
-		return core.User{}, conflict("the members of a direct room cannot change: choose a bot that is in it")
+		return engine.User{}, conflict("the members of a direct room cannot change: choose a bot that is in it")
 	}
 	account, _, err := accounts.AddAccount(ctx, c.Engine, c.Who, accounts.NewAccount{Username: name, Bot: true})
 	if err == nil {
 		return account.User, nil
 	}
-	switch e := core.AsError(err); e.Code {
-	case core.CodeConflict: // another request was faster
+	switch e := engine.AsError(err); e.Code {
+	case engine.CodeConflict: // another request was faster
 		return c.Engine.FindUser(name)
-	case core.CodeInvalidField:
+	case engine.CodeInvalidField:
 		err = feature.Invalid("bot", "malformed", "cannot create the bot: "+e.Message)
 	}
-	return core.User{}, err
+	return engine.User{}, err
 }
 
 func revoke(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		if _, err := load(u, c.Object); err != nil {
 			return err
 		}
@@ -316,10 +316,10 @@ func revoke(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 	})
 }
 
-func load(from core.Reader, id core.ID) (record, error) {
+func load(from engine.Reader, id engine.ID) (record, error) {
 	r, found, err := records.Get(from, ofServer, id.String())
 	if err == nil && !found {
-		err = &core.Error{Code: core.CodeNotFound, Message: "there is no such webhook: it is mistyped or revoked"}
+		err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such webhook: it is mistyped or revoked"}
 	}
 	return r, err
 }

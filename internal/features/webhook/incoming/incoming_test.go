@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/bans"
@@ -25,55 +25,55 @@ func must(t *testing.T, err error) {
 	}
 }
 
-var operator = core.TheOperator
+var operator = engine.TheOperator
 
 // openApp returns a call of the operator of a server in app mode, with the private room ops.
-func openApp(t *testing.T, options ...func(*core.Config)) (c *feature.Call, room core.ID) {
-	config := core.Config{AppMode: true}
+func openApp(t *testing.T, options ...func(*engine.Config)) (c *feature.Call, room engine.ID) {
+	config := engine.Config{AppMode: true}
 	for _, set := range options {
 		set(&config)
 	}
 	e := enginetest.Open(t, config).Engine
-	r, _, err := roomadmin.AdminCreateRoom(t.Context(), e, operator, core.ID{}, rooms.NewRoom{Name: "ops"})
+	r, _, err := roomadmin.AdminCreateRoom(t.Context(), e, operator, engine.ID{}, rooms.NewRoom{Name: "ops"})
 	must(t, err)
 	return &feature.Call{Engine: e, Who: operator}, r.ID
 }
 
 func TestWebhookFollowsItsRoomAndBot(t *testing.T) {
-	type change func(e *core.Engine, w IncomingWebhook, on bool) error
+	type change func(e *engine.Engine, w IncomingWebhook, on bool) error
 	for name, c := range map[string]struct {
 		change change
 		state  string // empty: it has ended
-		code   core.Code
+		code   engine.Code
 	}{
-		"archived": {func(e *core.Engine, w IncomingWebhook, on bool) error {
+		"archived": {func(e *engine.Engine, w IncomingWebhook, on bool) error {
 			_, err := roomadmin.ArchiveRoom(t.Context(), e, operator, w.Room, on)
 			return err
-		}, roomArchived, core.CodeConflict},
-		"removed": {func(e *core.Engine, w IncomingWebhook, on bool) error {
-			_, err := roomadmin.AdminSetMember(t.Context(), e, operator, w.Room, w.Bot, map[bool]core.Role{false: core.RoleMember}[on])
+		}, roomArchived, engine.CodeConflict},
+		"removed": {func(e *engine.Engine, w IncomingWebhook, on bool) error {
+			_, err := roomadmin.AdminSetMember(t.Context(), e, operator, w.Room, w.Bot, map[bool]engine.Role{false: engine.RoleMember}[on])
 			return err
-		}, botRemoved, core.CodeForbidden},
-		"disabled": {func(e *core.Engine, w IncomingWebhook, on bool) error {
+		}, botRemoved, engine.CodeForbidden},
+		"disabled": {func(e *engine.Engine, w IncomingWebhook, on bool) error {
 			_, _, err := accounts.ChangeAccount(t.Context(), e, operator, w.Bot, accounts.AccountChange{Disabled: &on})
 			return err
-		}, botDisabled, core.CodeForbidden},
-		"banned": {func(e *core.Engine, w IncomingWebhook, on bool) (err error) {
+		}, botDisabled, engine.CodeForbidden},
+		"banned": {func(e *engine.Engine, w IncomingWebhook, on bool) (err error) {
 			if on {
-				_, err = bans.Ban(t.Context(), e, operator, core.Ban{User: w.Bot})
+				_, err = bans.Ban(t.Context(), e, operator, engine.Ban{User: w.Bot})
 			} else {
-				_, err = bans.Unban(t.Context(), e, operator, core.Ban{User: w.Bot})
+				_, err = bans.Unban(t.Context(), e, operator, engine.Ban{User: w.Bot})
 			}
 			return err
-		}, botDisabled, core.CodeForbidden},
-		"room deleted": {func(e *core.Engine, w IncomingWebhook, _ bool) error {
+		}, botDisabled, engine.CodeForbidden},
+		"room deleted": {func(e *engine.Engine, w IncomingWebhook, _ bool) error {
 			_, err := roomadmin.AdminDeleteRoom(t.Context(), e, operator, w.Room)
 			return err
-		}, "", core.CodeNotFound},
-		"bot deleted": {func(e *core.Engine, w IncomingWebhook, _ bool) error {
+		}, "", engine.CodeNotFound},
+		"bot deleted": {func(e *engine.Engine, w IncomingWebhook, _ bool) error {
 			_, err := accounts.DeleteAccount(t.Context(), e, operator, w.Bot)
 			return err
-		}, "", core.CodeNotFound},
+		}, "", engine.CodeNotFound},
 	} {
 		t.Run(name, func(t *testing.T) {
 			call, _ := openApp(t)
@@ -85,7 +85,7 @@ func TestWebhookFollowsItsRoomAndBot(t *testing.T) {
 
 			must(t, c.change(e, w.IncomingWebhook, true))
 			before := e.Position()
-			if err := send(); err == nil || core.AsError(err).Code != c.code || !e.Position().Equal(before) {
+			if err := send(); err == nil || engine.AsError(err).Code != c.code || !e.Position().Equal(before) {
 				t.Errorf("posting: %v, want %s", err, c.code)
 			}
 			l, err := list(t.Context(), call, feature.None{})
@@ -99,10 +99,10 @@ func TestWebhookFollowsItsRoomAndBot(t *testing.T) {
 				return
 			}
 			// Their names do not revive it, and the next webhook removes its record.
-			_, _, _ = roomadmin.AdminCreateRoom(t.Context(), e, operator, core.ID{}, rooms.NewRoom{Name: "ops"})
+			_, _, _ = roomadmin.AdminCreateRoom(t.Context(), e, operator, engine.ID{}, rooms.NewRoom{Name: "ops"})
 			_, err = add(t.Context(), call, NewIncomingWebhook{Room: "ops"})
 			must(t, err)
-			if _, err := find(e, w.Token); len(l.Items) != 0 || !errors.Is(err, core.ErrNotFound) {
+			if _, err := find(e, w.Token); len(l.Items) != 0 || !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("it remains: %+v, %v", l, err)
 			}
 		})
@@ -115,29 +115,29 @@ func TestWebhookOfUnknownRoomIsKept(t *testing.T) {
 	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
 	must(t, err)
 	early := idOf("early")
-	must(t, c.Update(t.Context(), func(u *core.Update) error {
+	must(t, c.Update(t.Context(), func(u *engine.Update) error {
 		return records.Set(u, ofServer, early.String(), record{Room: idOf("room"), Bot: w.Bot})
 	}))
 	_, err = add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
 	must(t, err)
-	if err := post(t.Context(), c.Engine, early, nil, []byte(`{"text":"hi"}`)); !errors.Is(err, core.ErrNotCaughtUp) {
+	if err := post(t.Context(), c.Engine, early, nil, []byte(`{"text":"hi"}`)); !errors.Is(err, engine.ErrNotCaughtUp) {
 		t.Errorf("posting: %v", err)
 	}
 }
 
 func TestSenderRepeatsWhileModerationIsDown(t *testing.T) {
-	c, _ := openApp(t, func(c *core.Config) {
-		c.BeforePost = func(_ context.Context, m core.MessageDetails) (string, error) {
+	c, _ := openApp(t, func(c *engine.Config) {
+		c.BeforePost = func(_ context.Context, m engine.MessageDetails) (string, error) {
 			if m.Body == "spam" {
-				return "", core.ErrForbidden
+				return "", engine.ErrForbidden
 			}
-			return "", &core.Error{Code: core.CodeForbidden, Fields: []core.FieldError{feature.Unchecked}}
+			return "", &engine.Error{Code: engine.CodeForbidden, Fields: []engine.FieldError{feature.Unchecked}}
 		}
 	})
 	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
 	must(t, err)
-	for text, want := range map[string]core.Code{"spam": core.CodeForbidden, "alert": core.CodeUnavailable} {
-		if err := post(t.Context(), c.Engine, w.ID, nil, []byte(`{"text":"`+text+`"}`)); err == nil || core.AsError(err).Code != want {
+	for text, want := range map[string]engine.Code{"spam": engine.CodeForbidden, "alert": engine.CodeUnavailable} {
+		if err := post(t.Context(), c.Engine, w.ID, nil, []byte(`{"text":"`+text+`"}`)); err == nil || engine.AsError(err).Code != want {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
@@ -164,8 +164,8 @@ func TestRefusedWebhookChangesNothing(t *testing.T) {
 	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
 	must(t, err)
 	for i := 1; i < limit; i += 111 {
-		must(t, c.Update(t.Context(), func(u *core.Update) (err error) {
-			unlimited := core.RecordType[record]{Name: records.Name}
+		must(t, c.Update(t.Context(), func(u *engine.Update) (err error) {
+			unlimited := engine.RecordType[record]{Name: records.Name}
 			for j := range 111 {
 				err = errors.Join(err, unlimited.Set(u, ofServer, idOf(fmt.Sprint(i+j)).String(), record{Room: room, Bot: w.Bot}))
 			}

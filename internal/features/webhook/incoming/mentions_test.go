@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -20,13 +20,13 @@ func TestWhomToolsNotify(t *testing.T) {
 	must(t, err)
 	for name, c := range map[string]struct {
 		payload, reads string
-		users          []core.ID
+		users          []engine.ID
 		everyone       bool
 	}{
 		"Grafana": {
 			payload: `{"attachments":[{"title":"[FIRING:1] DiskFull","title_link":"https://g.test/1","text":"","color":"#D63232",
 				"pretext":"<!here|here> <!subteam^dba><!subteam^oncall> <@nobody><@ann>","mrkdwn_in":["pretext"]}]}`,
-			reads: "@here @dba @oncall @nobody @ann 🔴 [FIRING:1] DiskFull", users: []core.ID{x.Ann.User, x.Bob.User}, everyone: true,
+			reads: "@here @dba @oncall @nobody @ann 🔴 [FIRING:1] DiskFull", users: []engine.ID{x.Ann.User, x.Bob.User}, everyone: true,
 		},
 		"Gitea": {
 			payload: `{"text":"[<https://git.test/a|a>] New comment","unfurl_links":0,"link_names":0,
@@ -35,18 +35,18 @@ func TestWhomToolsNotify(t *testing.T) {
 		},
 		"Alertmanager": {
 			payload: `{"attachments":[{"text":"@bob @room down","fallback":"down","color":"danger","mrkdwn_in":["fallback","pretext","text"]}]}`,
-			reads:   "🔴 @bob @room down", users: []core.ID{x.Bob.User}, everyone: true,
+			reads:   "🔴 @bob @room down", users: []engine.ID{x.Bob.User}, everyone: true,
 		},
 		"text beside blocks": {
 			payload: `{"text":"<@ann> look","blocks":[{"type":"section","text":{"type":"mrkdwn","text":"Thanks @all","verbatim":true}}]}`,
-			reads:   "@ann Thanks @all", users: []core.ID{x.Ann.User},
+			reads:   "@ann Thanks @all", users: []engine.ID{x.Ann.User},
 		},
 		"title and message": {payload: `{"title":"@bob","message":"@all","link_names":0}`, reads: "@bob @all"},
 	} {
 		must(t, post(t.Context(), x.Engine, w.ID, nil, []byte(c.payload)))
 		last, err := x.Store().Last(x.Tea)
 		must(t, err)
-		m, err := x.Store().Message(x.Tea, last, core.ID{})
+		m, err := x.Store().Message(x.Tea, last, engine.ID{})
 		must(t, err)
 		if reads := markup.Summary(m.Body, 200); reads != c.reads || !slices.Equal(m.Mentions, c.users) || m.Everyone != c.everyone {
 			t.Errorf("%s reads %q, and mentions %v, everyone %v", name, reads, m.Mentions, m.Everyone)

@@ -13,7 +13,7 @@ import (
 	"regexp"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/text/markup"
 )
 
@@ -49,7 +49,7 @@ func readPayload(contentType string, body []byte) (object, error) {
 	}
 	payload, err := decode(body)
 	if err != nil {
-		return nil, &core.Error{Code: core.CodeInvalidJSON, Err: err,
+		return nil, &engine.Error{Code: engine.CodeInvalidJSON, Err: err,
 			Message: `the body must be a JSON object such as {"text":"hello"}, a form with that as payload or with a message, or plain text in UTF-8`}
 	}
 	return payload, nil

@@ -10,11 +10,11 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
-func find(e *core.Engine, token string) (core.ID, error) {
+func find(e *engine.Engine, token string) (engine.ID, error) {
 	id := idOf(token)
 	_, err := load(e.Store(), id)
 	return id, err
@@ -22,14 +22,14 @@ func find(e *core.Engine, token string) (core.ID, error) {
 
 // refusals has the error for each state but active.
 var refusals = map[string]error{
-	roomArchived: &core.Error{Code: core.CodeConflict, Message: "the room of this webhook is archived"},
-	botRemoved:   &core.Error{Code: core.CodeForbidden, Message: "the bot of this webhook was removed from the room: add it again"},
-	botDisabled:  &core.Error{Code: core.CodeForbidden, Message: "the bot of this webhook is disabled or banned"},
+	roomArchived: &engine.Error{Code: engine.CodeConflict, Message: "the room of this webhook is archived"},
+	botRemoved:   &engine.Error{Code: engine.CodeForbidden, Message: "the bot of this webhook was removed from the room: add it again"},
+	botDisabled:  &engine.Error{Code: engine.CodeForbidden, Message: "the bot of this webhook is disabled or banned"},
 }
 
 var errNoText = feature.Invalid("text", "required", "the payload has nothing to post: send text, blocks or attachments, as to Slack. The formats of GitHub and Sentry are not supported")
 
-func post(ctx context.Context, e *core.Engine, id core.ID, header http.Header, body []byte) error {
+func post(ctx context.Context, e *engine.Engine, id engine.ID, header http.Header, body []byte) error {
 	r, err := load(e.Store(), id)
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func post(ctx context.Context, e *core.Engine, id core.ID, header http.Header, b
 		return err
 	}
 	text, username := textOf(payload, header.Get("User-Agent"), e.MaxMessage())
-	m := core.NewMessage{Room: r.Room, Body: text}
+	m := engine.NewMessage{Room: r.Room, Body: text}
 	if m.Body == "" {
 		return errNoText
 	}
@@ -64,10 +64,10 @@ func post(ctx context.Context, e *core.Engine, id core.ID, header http.Header, b
 		}
 		m.Data = string(data)
 	}
-	_, _, err = e.Post(ctx, &core.Identity{User: r.Bot}, m)
-	if refusal := (*core.Error)(nil); errors.As(err, &refusal) && slices.Contains(refusal.Fields, feature.Unchecked) {
+	_, _, err = e.Post(ctx, &engine.Identity{User: r.Bot}, m)
+	if refusal := (*engine.Error)(nil); errors.As(err, &refusal) && slices.Contains(refusal.Fields, feature.Unchecked) {
 		// After 403 a sender would drop its alert.
-		return &core.Error{Code: core.CodeUnavailable, Message: refusal.Message, RetryAfter: 5 * time.Second}
+		return &engine.Error{Code: engine.CodeUnavailable, Message: refusal.Message, RetryAfter: 5 * time.Second}
 	}
 	return err
 }

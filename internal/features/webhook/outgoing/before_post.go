@@ -11,14 +11,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
-// Hook is the type of core.Config.BeforePost.
-type Hook = func(context.Context, core.MessageDetails) (string, error)
+// Hook is the type of engine.Config.BeforePost.
+type Hook = func(context.Context, engine.MessageDetails) (string, error)
 
 // BeforePostConfig configures the webhook that checks posts and edits.
 type BeforePostConfig struct {
@@ -52,7 +52,7 @@ func (b *BeforePost) After(first Hook) Hook {
 	if first == nil {
 		return b.check
 	}
-	return func(ctx context.Context, d core.MessageDetails) (body string, err error) {
+	return func(ctx context.Context, d engine.MessageDetails) (body string, err error) {
 		if d.Body, err = first(ctx, d); err != nil {
 			return "", err
 		}
@@ -62,12 +62,12 @@ func (b *BeforePost) After(first Hook) Hook {
 
 // draft is a message that is not stored yet.
 type draft struct {
-	ID      core.ID           `json:"id,omitzero"` // of an edited message
-	Body    string            `json:"body"`
-	ReplyTo core.ID           `json:"reply_to,omitzero"`
-	Files   []core.Attachment `json:"attachments,omitempty"`
-	Data    json.RawMessage   `json:"data,omitempty"`
-	Stream  core.StreamState  `json:"stream,omitempty"`
+	ID      engine.ID           `json:"id,omitzero"` // of an edited message
+	Body    string              `json:"body"`
+	ReplyTo engine.ID           `json:"reply_to,omitzero"`
+	Files   []engine.Attachment `json:"attachments,omitempty"`
+	Data    json.RawMessage     `json:"data,omitempty"`
+	Stream  engine.StreamState  `json:"stream,omitempty"`
 }
 
 // decision is the body of a response.
@@ -84,10 +84,10 @@ const (
 )
 
 // errUnchecked is not CodeUnavailable: clients would repeat the post, and their later ones would wait.
-var errUnchecked = &core.Error{Code: core.CodeForbidden, Message: "the message could not be checked by moderation: try again later",
-	Fields: []core.FieldError{feature.Unchecked}}
+var errUnchecked = &engine.Error{Code: engine.CodeForbidden, Message: "the message could not be checked by moderation: try again later",
+	Fields: []engine.FieldError{feature.Unchecked}}
 
-func (b *BeforePost) check(ctx context.Context, d core.MessageDetails) (string, error) {
+func (b *BeforePost) check(ctx context.Context, d engine.MessageDetails) (string, error) {
 	answer, err := b.ask(ctx, d)
 	if ctx.Err() == nil {
 		b.attempts.Note(time.Now(), err)
@@ -105,7 +105,7 @@ func (b *BeforePost) check(ctx context.Context, d core.MessageDetails) (string, 
 		}
 	case answer.Action == reject:
 		b.rejected.Add(1)
-		return "", &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("%.500s", cmp.Or(strings.TrimSpace(answer.Reason), "the message was rejected"))}
+		return "", &engine.Error{Code: engine.CodeForbidden, Message: fmt.Sprintf("%.500s", cmp.Or(strings.TrimSpace(answer.Reason), "the message was rejected"))}
 	case answer.Action == replace:
 		b.replaced.Add(1)
 		return *answer.Body, nil
@@ -115,7 +115,7 @@ func (b *BeforePost) check(ctx context.Context, d core.MessageDetails) (string, 
 	return d.Body, nil
 }
 
-func (b *BeforePost) ask(ctx context.Context, d core.MessageDetails) (decision, error) {
+func (b *BeforePost) ask(ctx context.Context, d engine.MessageDetails) (decision, error) {
 	p := &payload{Type: "message.before_post", Timestamp: now(), Data: payloadData{
 		Room: &room{Room: d.InRoom, Key: d.RoomKey}, Author: &user{User: d.Author.User, Subject: d.Author.Subject},
 		Message: draft{d.ID, d.Body, d.ReplyTo, d.Files, d.Data, d.Stream},

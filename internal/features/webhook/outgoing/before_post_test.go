@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 var checkSecret = []byte("0123456789abcdef01234567")
@@ -26,7 +26,7 @@ func beforePost(failOpen bool, first Hook) func(*site) Hook {
 
 // outcome posts a text, and returns what was stored or the error.
 func (s *site) outcome(ctx context.Context, body string) string {
-	m, _, err := s.Post(ctx, s.ann, core.NewMessage{Room: s.hall, Body: body})
+	m, _, err := s.Post(ctx, s.ann, engine.NewMessage{Room: s.hall, Body: body})
 	if err != nil {
 		return err.Error()
 	}
@@ -41,9 +41,9 @@ func respond(status int, body string) func(http.ResponseWriter, request) {
 }
 
 func TestBeforePostDecides(t *testing.T) {
-	first := func(_ context.Context, d core.MessageDetails) (string, error) {
+	first := func(_ context.Context, d engine.MessageDetails) (string, error) {
 		if d.Body == "spam" {
-			return "", core.ErrForbidden
+			return "", engine.ErrForbidden
 		}
 		return strings.ToUpper(d.Body), nil
 	}
@@ -64,14 +64,14 @@ func TestBeforePostDecides(t *testing.T) {
 				t.Errorf("%v %s", r.header, r.body)
 			}
 		}
-		if s.outcome(bg, "spam") != core.ErrForbidden.Error() || len(s.take(0)) > 0 {
+		if s.outcome(bg, "spam") != engine.ErrForbidden.Error() || len(s.take(0)) > 0 {
 			t.Error("the webhook has overruled the program's hook")
 		}
 		s.respondWith(nil)
 		m := s.post(s.hall, "post")
 		s.respondWith(respond(http.StatusOK, `{"action":"reject"}`))
 		_, _, err := s.Edit(bg, s.ann, s.hall, m, "edit")
-		if r := s.expect(0, "message.before_post POST", "message.before_edit EDIT")[1]; r.field("data.message.id") != m.String() || !errors.Is(err, core.ErrForbidden) {
+		if r := s.expect(0, "message.before_post POST", "message.before_edit EDIT")[1]; r.field("data.message.id") != m.String() || !errors.Is(err, engine.ErrForbidden) {
 			t.Errorf("%s: %v", r.body, err)
 		}
 	}, beforePost(true, first))

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
@@ -27,17 +27,17 @@ type delivery struct {
 
 // progress is how far earlier attempts have come with an event, which may need several requests.
 type progress struct {
-	event      core.ID
-	sent       bool      // the event itself
-	waited     bool      // for the delay of notification.due
-	until      time.Time // of a postponed delivery
-	recipients []core.ID // those that notification.due is not done with; nil before the first attempt
-	rejections int       // of the next request
-	status     int       // of the last response; zero if there was none
+	event      engine.ID
+	sent       bool        // the event itself
+	waited     bool        // for the delay of notification.due
+	until      time.Time   // of a postponed delivery
+	recipients []engine.ID // those that notification.due is not done with; nil before the first attempt
+	rejections int         // of the next request
+	status     int         // of the last response; zero if there was none
 }
 
 // handle is the handler of a webhook with a concurrency of 1.
-func (d *delivery) handle(ctx context.Context, ev *core.Event) error {
+func (d *delivery) handle(ctx context.Context, ev *engine.Event) error {
 	err := whenDue(ctx, func() error { return d.attempt(ctx, ev) })
 	if err == nil {
 		d.report.recovered()
@@ -48,9 +48,9 @@ func (d *delivery) handle(ctx context.Context, ev *core.Event) error {
 }
 
 // attempt returns nil if the event needs no other. Its error may be notDue.
-func (d *delivery) attempt(ctx context.Context, ev *core.Event) error {
+func (d *delivery) attempt(ctx context.Context, ev *engine.Event) error {
 	version, err := d.version.read(d.engine.Store(), d.id)
-	if errors.Is(err, core.ErrNotFound) || err == nil && version != d.hook.Version {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && version != d.hook.Version {
 		<-ctx.Done() // the worker is about to stop this consumer
 		return ctx.Err()
 	}
@@ -75,14 +75,14 @@ func (d *delivery) attempt(ctx context.Context, ev *core.Event) error {
 	case d.progress.status == http.StatusGone:
 		d.report.failed(id, err)
 		d.log.Warn("the receiver of an outgoing webhook returned 410, which pauses it", "webhook", d.id)
-		return core.FirstError(d.pause(ctx), err)
+		return engine.FirstError(d.pause(ctx), err)
 	}
 	return err
 }
 
 // pause pauses the webhook, unless it has been changed since.
 func (d *delivery) pause(ctx context.Context) error {
-	_, err := d.engine.Update(ctx, func(u *core.Update) error {
+	_, err := d.engine.Update(ctx, func(u *engine.Update) error {
 		hook, err := find(u, d.id)
 		if err != nil || hook.Version != d.hook.Version {
 			return err
@@ -94,14 +94,14 @@ func (d *delivery) pause(ctx context.Context) error {
 }
 
 // sendAll makes the remaining requests of an event. Its error may be notDue.
-func (d *delivery) sendAll(ctx context.Context, ev *core.Event) error {
+func (d *delivery) sendAll(ctx context.Context, ev *engine.Event) error {
 	if err := d.sendEvent(ctx, ev); err != nil {
 		return err
 	}
 	return d.notify(ctx, ev)
 }
 
-func (d *delivery) sendEvent(ctx context.Context, ev *core.Event) error {
+func (d *delivery) sendEvent(ctx context.Context, ev *engine.Event) error {
 	if d.progress.sent {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (d *delivery) sendEvent(ctx context.Context, ev *core.Event) error {
 }
 
 // deliver makes one request, and counts the responses that blame its payload.
-func (d *delivery) deliver(ctx context.Context, id core.ID, p *payload) error {
+func (d *delivery) deliver(ctx context.Context, id engine.ID, p *payload) error {
 	response, err := d.hook.send(ctx, d.client, id, p, requestTimeout)
 	if d.progress.status = response.Status; err == nil {
 		d.progress.rejections = 0
@@ -125,19 +125,19 @@ func (d *delivery) deliver(ctx context.Context, id core.ID, p *payload) error {
 	if response.Status == http.StatusRequestEntityTooLarge || response.Status == http.StatusUnprocessableEntity {
 		d.progress.rejections++
 	}
-	return &core.Error{Code: core.CodeUnavailable, Message: err.Error(), RetryAfter: response.RetryAfter}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: err.Error(), RetryAfter: response.RetryAfter}
 }
 
-// causeOf leaves out the code of an core.Error, which says nothing about the receiver.
+// causeOf leaves out the code of an engine.Error, which says nothing about the receiver.
 func causeOf(err error) string {
-	if e, ok := err.(*core.Error); ok {
+	if e, ok := err.(*engine.Error); ok {
 		return e.Message
 	}
 	return err.Error()
 }
 
 // setAside ends the attempts for an event, once the status says so. With keep it can be resent.
-func (d *delivery) setAside(ctx context.Context, ev *core.Event, why string, keep bool) error {
+func (d *delivery) setAside(ctx context.Context, ev *engine.Event, why string, keep bool) error {
 	event := ev.ID()
 	if err := d.storeSkipped(ctx, failedEvent{eventRef{event, ev.Seq}, ev.Room, now(), fmt.Sprintf("%.250s", why)}, keep); err != nil {
 		return err
@@ -148,7 +148,7 @@ func (d *delivery) setAside(ctx context.Context, ev *core.Event, why string, kee
 }
 
 // send makes one attempt. A status other than 2xx is an error.
-func (w *webhook) send(ctx context.Context, client *outbound.Client, id core.ID, p *payload, timeout time.Duration) (outbound.Response, error) {
+func (w *webhook) send(ctx context.Context, client *outbound.Client, id engine.ID, p *payload, timeout time.Duration) (outbound.Response, error) {
 	request, err := signed(w.URL, id, p, w.secrets()...)
 	if err != nil {
 		return outbound.Response{}, err

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -40,21 +40,21 @@ type dispatcher struct {
 
 	mu             sync.Mutex
 	ctx            context.Context // of the consumer
-	rooms          map[core.ID]*roomQueue
-	fresh, retries []*roomQueue             // due for a first attempt, and for another
-	queued         int                      // events
-	failing        int                      // rooms
-	active         int                      // attempts
-	retrying       int                      // slots that retries hold
-	holdUntil      time.Time                // after 429
-	reported       *roomQueue               // the failing room that the status shows
-	postponements  map[core.ID]postponement // by event
+	rooms          map[engine.ID]*roomQueue
+	fresh, retries []*roomQueue               // due for a first attempt, and for another
+	queued         int                        // events
+	failing        int                        // rooms
+	active         int                        // attempts
+	retrying       int                        // slots that retries hold
+	holdUntil      time.Time                  // after 429
+	reported       *roomQueue                 // the failing room that the status shows
+	postponements  map[engine.ID]postponement // by event
 	postponedUsers int
 }
 
 // roomQueue has the waiting events of a room. It is in fresh or retries, or has a timer or an attempt.
 type roomQueue struct {
-	room core.ID
+	room engine.ID
 
 	// Guarded by dispatcher.mu.
 	events  []eventRef
@@ -63,15 +63,15 @@ type roomQueue struct {
 	// Owned by the attempt.
 	progress progress
 	strikes  int
-	failedAt core.Time
+	failedAt engine.Time
 }
 
 func newDispatcher(w *worker, hook webhook) *dispatcher {
-	return &dispatcher{worker: w, hook: hook, pace: pacer{head: w.engine.Position}, freed: make(chan struct{}, 1), rooms: map[core.ID]*roomQueue{}}
+	return &dispatcher{worker: w, hook: hook, pace: pacer{head: w.engine.Position}, freed: make(chan struct{}, 1), rooms: map[engine.ID]*roomQueue{}}
 }
 
 // handle queues an event. It waits while the dispatcher is full.
-func (d *dispatcher) handle(ctx context.Context, ev *core.Event) error {
+func (d *dispatcher) handle(ctx context.Context, ev *engine.Event) error {
 	for !d.add(ctx, ev) {
 		select {
 		case <-d.freed:
@@ -87,13 +87,13 @@ func (d *dispatcher) handle(ctx context.Context, ev *core.Event) error {
 // errBusy returns control to the consumer, which also has to vote and store its position.
 var errBusy = errors.New("too many events are waiting for the receiver")
 
-func (d *dispatcher) add(ctx context.Context, ev *core.Event) bool {
+func (d *dispatcher) add(ctx context.Context, ev *engine.Event) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.addLocked(ctx, ev)
 }
 
-func (d *dispatcher) addLocked(ctx context.Context, ev *core.Event) bool {
+func (d *dispatcher) addLocked(ctx context.Context, ev *engine.Event) bool {
 	limit := readAhead
 	if d.failing > 0 && d.failing <= fewRooms {
 		limit = maxReadAhead
@@ -180,7 +180,7 @@ func (d *dispatcher) attempt(ctx context.Context, q *roomQueue, ref eventRef) er
 }
 
 // isToBlame notes a failure, and reports whether the room keeps failing although the receiver works.
-func (q *roomQueue) isToBlame(lastSuccess core.Time) bool {
+func (q *roomQueue) isToBlame(lastSuccess engine.Time) bool {
 	if s := q.progress.status; s == http.StatusTooManyRequests || s == http.StatusGone {
 		return false
 	}
@@ -238,7 +238,7 @@ func (d *dispatcher) retryLocked(q *roomQueue, err error) time.Duration {
 	}
 	d.queueFailures.Add(1)
 	q.backoff = min(max(2*q.backoff, minBackoff), maxBackoff)
-	asked := core.AsError(err).RetryAfter
+	asked := engine.AsError(err).RetryAfter
 	if until := time.Now().Add(asked); q.progress.status == http.StatusTooManyRequests && until.After(d.holdUntil) {
 		d.holdUntil = until
 		d.after(asked, func() {})
@@ -259,7 +259,7 @@ func (d *dispatcher) after(wait time.Duration, change func()) {
 }
 
 // lowerToUnfinished lowers the seq of each origin to that of its first queued event.
-func (d *dispatcher) lowerToUnfinished(lowest map[core.Origin]uint64) {
+func (d *dispatcher) lowerToUnfinished(lowest map[engine.Origin]uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, q := range d.rooms {

@@ -13,12 +13,12 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
-func (s *site) rooms(n int) (list []core.ID) {
+func (s *site) rooms(n int) (list []engine.ID) {
 	for i := range n {
 		list = append(list, s.room(rooms.NewRoom{Name: fmt.Sprint("room", i)}))
 	}
@@ -31,10 +31,10 @@ func (s *site) crash() {
 	s.open()
 }
 
-func (s *site) expectFailed(webhook core.ID, want ...core.ID) {
+func (s *site) expectFailed(webhook engine.ID, want ...engine.ID) {
 	s.t.Helper()
 	list, err := listFailed(bg, s.call(webhook), none)
-	if err != nil || !slices.EqualFunc(list.Items, want, func(e FailedWebhookEvent, id core.ID) bool { return e.Event == id }) {
+	if err != nil || !slices.EqualFunc(list.Items, want, func(e FailedWebhookEvent, id engine.ID) bool { return e.Event == id }) {
 		s.t.Fatalf("set aside: %+v, %v; want %v", list.Items, err, want)
 	}
 }
@@ -63,7 +63,7 @@ func TestConcurrency(t *testing.T) {
 func TestReleasedWebhookKeepsOneOrder(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		w := s.add(NewOutgoingWebhook{Events: posts})
-		s.done(modify(bg, s.call(w.ID), func(_ *core.Update, w *webhook) error { w.Concurrency = 0; return nil }))
+		s.done(modify(bg, s.call(w.ID), func(_ *engine.Update, w *webhook) error { w.Concurrency = 0; return nil }))
 		s.refuse("poison", http.StatusBadRequest)
 		id := s.post(s.hall, "poison")
 		s.post(s.rooms(1)[0], "other")

@@ -17,7 +17,7 @@
 // # Guarantees
 //
 //   - Each selected event after the webhook's creation is delivered at least once, with the same ID,
-//     in the order of core.Consumer.Ordered: within its room, or among all with a concurrency of 1.
+//     in the order of engine.Consumer.Ordered: within its room, or among all with a concurrency of 1.
 //   - The exceptions are events whose message or room has been deleted since, and events that are set
 //     aside: after three responses with 413 or 422, by command, or when their room keeps failing while
 //     others succeed. So an outage of the receiver sets nothing aside in rooms that worked before it.

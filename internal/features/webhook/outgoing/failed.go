@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -21,18 +21,18 @@ const (
 
 // eventRef locates an event in the log.
 type eventRef struct {
-	Event core.ID `json:"event"`
-	Seq   uint64  `json:"seq"`
+	Event engine.ID `json:"event"`
+	Seq   uint64    `json:"seq"`
 }
 
 // load returns nil if the event has been erased.
-func (r eventRef) load(e *core.Engine) (*core.Event, error) {
+func (r eventRef) load(e *engine.Engine) (*engine.Event, error) {
 	for entry, err := range e.Store().Events(r.Event.Origin(), r.Seq-1, r.Seq) {
 		if err != nil {
 			return nil, err
 		}
 		ev, err := entry.Load()
-		if err != nil || ev.Payload == nil || ev.Kind == core.KindSkipped || ev.ID() != r.Event {
+		if err != nil || ev.Payload == nil || ev.Kind == engine.KindSkipped || ev.ID() != r.Event {
 			return nil, err
 		}
 		return ev, nil
@@ -43,20 +43,20 @@ func (r eventRef) load(e *core.Engine) (*core.Event, error) {
 // failedEvent is an event that was set aside. It has no content, so it delays no erasure.
 type failedEvent struct {
 	eventRef
-	Room    core.ID   `json:"room"`
-	At      core.Time `json:"at"`
-	Message string    `json:"message"`
+	Room    engine.ID   `json:"room"`
+	At      engine.Time `json:"at"`
+	Message string      `json:"message"`
 }
 
 // failedEvents returns the type of a webhook's records. The key is the event's ID. A Limit would read
 // all of them in the committer, so failedCount bounds them.
-func failedEvents(webhook core.ID) core.RecordType[failedEvent] {
+func failedEvents(webhook engine.ID) engine.RecordType[failedEvent] {
 	t := allFailed
 	t.Name += webhook.String()
 	return t
 }
 
-var allFailed = core.RecordType[failedEvent]{
+var allFailed = engine.RecordType[failedEvent]{
 	Name: "consumer.webhook.failed.", Owner: lifecycle.Server, NoCopy: true,
 	Refs: lifecycle.Refs{"event": lifecycle.Other, "room": lifecycle.WeakRoom},
 }
@@ -79,7 +79,7 @@ func (w *worker) isFailedListFull() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Since(c.readAt) > statusInterval {
-		if list, err := w.engine.Store().Records(core.ID{}, failedEvents(w.id).Name); err == nil {
+		if list, err := w.engine.Store().Records(engine.ID{}, failedEvents(w.id).Name); err == nil {
 			c.n, c.readAt = len(list), time.Now()
 		}
 	}
@@ -88,11 +88,11 @@ func (w *worker) isFailedListFull() bool {
 
 // FailedWebhookEvent is an event that an outgoing webhook has set aside.
 type FailedWebhookEvent struct {
-	Event core.ID `json:"event"`
-	Room  core.ID `json:"room,omitzero"`
+	Event engine.ID `json:"event"`
+	Room  engine.ID `json:"room,omitzero"`
 	// At is when it was set aside.
-	At      core.Time `json:"at"`
-	Message string    `json:"message"`
+	At      engine.Time `json:"at"`
+	Message string      `json:"message"`
 }
 
 // FailedWebhookEventList is a page of failed events, newest first.
@@ -114,7 +114,7 @@ type FailedWebhookEventChoice struct {
 var errNotFailed = feature.Invalid("event", "unknown", "this event is not among the webhook's failed events")
 
 // read returns the webhook of a call and the selected events, oldest first.
-func (in FailedWebhookEventChoice) read(c *feature.Call) (webhook, []core.Record[failedEvent], error) {
+func (in FailedWebhookEventChoice) read(c *feature.Call) (webhook, []engine.Record[failedEvent], error) {
 	hook, err := find(c.Engine.Store(), c.Object)
 	if err != nil {
 		return hook, nil, err
@@ -125,7 +125,7 @@ func (in FailedWebhookEventChoice) read(c *feature.Call) (webhook, []core.Record
 	}
 	list, err := failedEvents(hook.ID).List(c.Engine.Store(), server)
 	if err == nil && !only.IsZero() {
-		if list = slices.DeleteFunc(list, func(r core.Record[failedEvent]) bool { return r.Value.Event != only }); len(list) == 0 {
+		if list = slices.DeleteFunc(list, func(r engine.Record[failedEvent]) bool { return r.Value.Event != only }); len(list) == 0 {
 			err = errNotFailed
 		}
 	}
@@ -141,14 +141,14 @@ func listFailed(_ context.Context, c *feature.Call, _ feature.None) (FailedWebho
 	for _, r := range list {
 		items = append(items, FailedWebhookEvent{r.Value.Event, r.Value.Room, r.Value.At, r.Value.Message})
 	}
-	items, err = feature.Cut(c, items, func(e FailedWebhookEvent) (core.Time, core.ID) { return e.Event.Time(), e.Event })
+	items, err = feature.Cut(c, items, func(e FailedWebhookEvent) (engine.Time, engine.ID) { return e.Event.Time(), e.Event })
 	return feature.NewList(items, c.Next), err
 }
 
 func discardFailed(ctx context.Context, c *feature.Call, in FailedWebhookEventChoice) (feature.None, error) {
 	_, list, err := in.read(c)
 	if err == nil {
-		err = c.Update(ctx, func(u *core.Update) error {
+		err = c.Update(ctx, func(u *engine.Update) error {
 			return errors.Join(touchStatus(u, c.Object), removeFailed(u, c.Object, list...))
 		})
 	}
@@ -156,12 +156,12 @@ func discardFailed(ctx context.Context, c *feature.Call, in FailedWebhookEventCh
 }
 
 // touchStatus writes the status as it is, because only a call that writes enters the audit log.
-func touchStatus(u *core.Update, webhook core.ID) error {
+func touchStatus(u *engine.Update, webhook engine.ID) error {
 	s, _, err := statuses.Get(u, server, webhook.String())
 	return errors.Join(err, statuses.Set(u, server, webhook.String(), s))
 }
 
-func removeFailed(u *core.Update, webhook core.ID, list ...core.Record[failedEvent]) error {
+func removeFailed(u *engine.Update, webhook engine.ID, list ...engine.Record[failedEvent]) error {
 	for _, r := range list {
 		if err := failedEvents(webhook).Remove(u, server, r.Key); err != nil {
 			return err
@@ -196,14 +196,14 @@ func (r *OutgoingWebhookResend) Err() error {
 }
 
 var (
-	errPaused    = &core.Error{Code: core.CodeConflict, Message: "the webhook is paused: resume it first"}
-	errResending = &core.Error{Code: core.CodeConflict, Message: "this node is still resending events of the webhook: try again later"}
-	errNoSender  = &core.Error{Code: core.CodeConflict, Message: "resending needs a running node whose --outbound is on"}
+	errPaused    = &engine.Error{Code: engine.CodeConflict, Message: "the webhook is paused: resume it first"}
+	errResending = &engine.Error{Code: engine.CodeConflict, Message: "this node is still resending events of the webhook: try again later"}
+	errNoSender  = &engine.Error{Code: engine.CodeConflict, Message: "resending needs a running node whose --outbound is on"}
 )
 
 // resendJob is a request to a worker. results has room for one result for each event.
 type resendJob struct {
-	events  []core.Record[failedEvent]
+	events  []engine.Record[failedEvent]
 	results chan error
 }
 
@@ -218,7 +218,7 @@ func resend(ctx context.Context, c *feature.Call, in FailedWebhookEventChoice) (
 		err = errNoSender
 	}
 	if err == nil {
-		err = c.Update(ctx, func(u *core.Update) error { return touchStatus(u, c.Object) })
+		err = c.Update(ctx, func(u *engine.Update) error { return touchStatus(u, c.Object) })
 	}
 	if err != nil || len(list) == 0 {
 		return result, err
@@ -251,7 +251,7 @@ func (w *worker) serveResends(ctx context.Context) {
 	for {
 		select {
 		case job := <-w.resends:
-			failures := map[core.ID]error{}
+			failures := map[engine.ID]error{}
 			for _, r := range job.events {
 				if ctx.Err() != nil {
 					return
@@ -267,10 +267,10 @@ func (w *worker) serveResends(ctx context.Context) {
 	}
 }
 
-func (w *worker) resend(ctx context.Context, r core.Record[failedEvent]) error {
+func (w *worker) resend(ctx context.Context, r engine.Record[failedEvent]) error {
 	hook, err := find(w.engine.Store(), w.id)
 	if err != nil || hook.Paused {
-		return core.FirstError(err, errPaused)
+		return engine.FirstError(err, errPaused)
 	}
 	ev, err := r.Value.load(w.engine)
 	if ev != nil && hook.consumer(w.engine.Store()).Rooms(ev.Room) {
@@ -278,7 +278,7 @@ func (w *worker) resend(ctx context.Context, r core.Record[failedEvent]) error {
 		err = whenDue(ctx, func() error { return d.sendAll(ctx, ev) })
 	}
 	if err == nil {
-		_, err = w.engine.Update(ctx, func(u *core.Update) error { return removeFailed(u, w.id, r) })
+		_, err = w.engine.Update(ctx, func(u *engine.Update) error { return removeFailed(u, w.id, r) })
 	}
 	return err
 }

@@ -20,7 +20,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 	"go.uber.org/goleak"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -83,8 +83,8 @@ type site struct {
 	t      *testing.T
 	client *outbound.Client
 	sender *Sender
-	ann    *core.Identity
-	hall   core.ID
+	ann    *engine.Identity
+	hall   engine.ID
 
 	appMode bool // for the next open
 
@@ -132,7 +132,7 @@ func (s *site) logged(text string) int {
 func (s *site) logger() *slog.Logger { return slog.New(slog.NewTextHandler(s, nil)) }
 
 func (s *site) open(hook ...func(*site) Hook) {
-	config := core.Config{Logger: s.logger(), AppMode: s.appMode}
+	config := engine.Config{Logger: s.logger(), AppMode: s.appMode}
 	for _, h := range hook {
 		config.BeforePost = h(s)
 	}
@@ -192,19 +192,19 @@ func (s *site) expect(after time.Duration, want ...string) []request {
 	return got
 }
 
-func (s *site) user(n accounts.NewAccount) *core.Identity {
-	a, _, err := accounts.AddAccount(bg, s.Engine, core.TheOperator, n)
+func (s *site) user(n accounts.NewAccount) *engine.Identity {
+	a, _, err := accounts.AddAccount(bg, s.Engine, engine.TheOperator, n)
 	check(s.t, err)
-	return &core.Identity{User: a.ID}
+	return &engine.Identity{User: a.ID}
 }
 
-func (s *site) room(n rooms.NewRoom) core.ID {
-	r, _, err := roomadmin.AdminCreateRoom(bg, s.Engine, core.TheOperator, s.ann.User, n)
+func (s *site) room(n rooms.NewRoom) engine.ID {
+	r, _, err := roomadmin.AdminCreateRoom(bg, s.Engine, engine.TheOperator, s.ann.User, n)
 	check(s.t, err)
 	return r.ID
 }
 
-func (s *site) post(room core.ID, body string) core.ID {
+func (s *site) post(room engine.ID, body string) engine.ID {
 	s.t.Helper()
 	return s.AddPost(s.ann, room, body).ID
 }
@@ -216,8 +216,8 @@ func (s *site) done(results ...any) {
 	check(s.t, err)
 }
 
-func (s *site) call(webhook core.ID) *feature.Call {
-	return &feature.Call{Engine: s.Engine, Who: core.TheOperator, Object: webhook}
+func (s *site) call(webhook engine.ID) *feature.Call {
+	return &feature.Call{Engine: s.Engine, Who: engine.TheOperator, Object: webhook}
 }
 
 const botURL = "http://bot.test/hook"
@@ -227,12 +227,12 @@ func (s *site) add(n NewOutgoingWebhook) OutgoingWebhook {
 	if n.URL == "" {
 		n.URL = botURL
 	}
-	w, err := create(bg, s.call(core.ID{}), n)
+	w, err := create(bg, s.call(engine.ID{}), n)
 	check(s.t, err)
 	return w
 }
 
-func (s *site) show(id core.ID) *OutgoingWebhook {
+func (s *site) show(id engine.ID) *OutgoingWebhook {
 	s.t.Helper()
 	w, err := show(bg, s.call(id), feature.None{})
 	check(s.t, err)

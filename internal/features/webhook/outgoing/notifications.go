@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
 
@@ -38,7 +38,7 @@ func whenDue(ctx context.Context, send func() error) error {
 }
 
 // notify sends notification.due for an event. Before the rule's delay or a postponement has passed it returns notDue.
-func (d *delivery) notify(ctx context.Context, ev *core.Event) error {
+func (d *delivery) notify(ctx context.Context, ev *engine.Event) error {
 	if !slices.Contains(d.hook.Events, notificationDue) {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (d *delivery) notify(ctx context.Context, ev *core.Event) error {
 		for _, r := range p.Data.Recipients {
 			name = append(name, r.ID[:]...)
 		}
-		if err := d.deliver(ctx, core.DerivedID("notification", string(name)), p); err != nil {
+		if err := d.deliver(ctx, engine.DerivedID("notification", string(name)), p); err != nil {
 			return err
 		}
 		d.progress.recipients = users[examined:]
@@ -78,12 +78,12 @@ func (d *delivery) notify(ctx context.Context, ev *core.Event) error {
 }
 
 // withoutPostponed leaves those users to the postponer whose clients have postponed news, and returns the others.
-func (d *delivery) withoutPostponed(ctx context.Context, ev *core.Event, news notify.News, users []core.ID) ([]core.ID, error) {
+func (d *delivery) withoutPostponed(ctx context.Context, ev *engine.Event, news notify.News, users []engine.ID) ([]engine.ID, error) {
 	wait := min(time.Until(news.At.Std()), 0) + d.rule.Postponement()
 	if wait <= 0 || d.postponer == nil {
 		return users, nil
 	}
-	others, postponed := []core.ID{}, []core.ID(nil)
+	others, postponed := []engine.ID{}, []engine.ID(nil)
 	for _, user := range users {
 		through, err := d.rule.PostponedThrough(user)
 		if err != nil {
@@ -103,7 +103,7 @@ func (d *delivery) withoutPostponed(ctx context.Context, ev *core.Event, news no
 
 // notification returns the payload for the first recipients among some users, and how many users it has
 // examined. It returns nil if there are none.
-func (d *delivery) notification(news notify.News, users []core.ID) (_ *payload, examined int, err error) {
+func (d *delivery) notification(news notify.News, users []engine.ID) (_ *payload, examined int, err error) {
 	subject, err := d.rule.Load(news)
 	if err != nil || subject == nil || !d.hook.covers(subject.InRoom) {
 		return nil, 0, err
@@ -126,7 +126,7 @@ func (d *delivery) notification(news notify.News, users []core.ID) (_ *payload, 
 	if p.Data.Recipients == nil {
 		return nil, 0, nil
 	}
-	details, err := d.engine.Details(core.Message{Room: news.Room})
+	details, err := d.engine.Details(engine.Message{Room: news.Room})
 	if err == nil {
 		p.Data.Room, err = roomOf(d.engine, details)
 	}

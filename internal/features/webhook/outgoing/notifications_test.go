@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -30,9 +30,9 @@ func (r request) recipients() (list []string) {
 	return list
 }
 
-func (s *site) member(n accounts.NewAccount, room core.ID) *core.Identity {
+func (s *site) member(n accounts.NewAccount, room engine.ID) *engine.Identity {
 	who := s.user(n)
-	s.done(roomadmin.AdminSetMember(bg, s.Engine, core.TheOperator, room, who.User, core.RoleMember))
+	s.done(roomadmin.AdminSetMember(bg, s.Engine, engine.TheOperator, room, who.User, engine.RoleMember))
 	return who
 }
 
@@ -42,7 +42,7 @@ func TestNotificationEvent(t *testing.T) {
 		s.member(accounts.NewAccount{Username: "carl", Subject: "c"}, s.hall)
 		s.member(accounts.NewAccount{Username: "helper", Bot: true}, s.hall)
 		secret := s.room(rooms.NewRoom{Name: "secret", Private: true})
-		s.done(roomadmin.AdminSetMember(bg, s.Engine, core.TheOperator, secret, bob.User, core.RoleMember))
+		s.done(roomadmin.AdminSetMember(bg, s.Engine, engine.TheOperator, secret, bob.User, engine.RoleMember))
 		hook := s.add(NewOutgoingWebhook{Events: []string{"notification"}})
 
 		s.post(s.hall, "for nobody")
@@ -88,7 +88,7 @@ func TestNotificationOfMany(t *testing.T) {
 	})
 }
 
-func (s *site) postpone(who *core.Identity) {
+func (s *site) postpone(who *engine.Identity) {
 	op := notify.Feature.Operations[slices.IndexFunc(notify.Feature.Operations, func(op feature.Operation) bool { return op.ID == "postponeNotifications" })]
 	s.done(op.Run(bg, &feature.Call{Engine: s.Engine, Who: who}, nil))
 }

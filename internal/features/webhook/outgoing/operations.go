@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -34,7 +34,7 @@ var Feature = feature.Feature{
 		Help:    "Prints the secret with which the receiver verifies requests. It is shown only once.",
 		Samples: []string{"https://bot.example.org/klatch", "--room general --event message.posted https://bot.example.org/klatch"},
 		Example: `{"url":"https://bot.invalid/klatch","rooms":["{room}"],"events":["message"],"paused":true}`,
-		Errors:  []core.Code{core.CodeConflict}, Handler: feature.Handle(create),
+		Errors:  []engine.Code{engine.CodeConflict}, Handler: feature.Handle(create),
 	}, {
 		ID: "getOutgoingWebhook", Access: feature.Admin, Summary: "Show an outgoing webhook with its status",
 		Method: "GET", Path: item, Command: "show",
@@ -116,28 +116,28 @@ type OutgoingWebhookChange struct {
 }
 
 var (
-	errOperatorOnly = &core.Error{Code: core.CodeForbidden, Message: "administrators cannot read private and direct rooms, so only the operator can create, change or resume a webhook for them: run klatch admin with --data on a node"}
+	errOperatorOnly = &engine.Error{Code: engine.CodeForbidden, Message: "administrators cannot read private and direct rooms, so only the operator can create, change or resume a webhook for them: run klatch admin with --data on a node"}
 	errNoRooms      = feature.Invalid("private", "required", `in app mode rooms are private, so this webhook would send nothing: add --private, or "private" in the request (for the operator only)`)
-	errFull         = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("there are %d outgoing webhooks already: remove one first", maxWebhooks)}
+	errFull         = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("there are %d outgoing webhooks already: remove one first", maxWebhooks)}
 )
 
 // mayChange reports an error if the caller must not decide where the webhook's events go.
-func (w *webhook) mayChange(who *core.Identity) error {
+func (w *webhook) mayChange(who *engine.Identity) error {
 	if (w.Private || w.Direct) && !who.Operator {
 		return errOperatorOnly
 	}
 	return nil
 }
 
-func (w *webhook) store(u *core.Update) error {
+func (w *webhook) store(u *engine.Update) error {
 	w.Version = random() | 1
 	return webhooks.Set(u, server, w.ID.String(), *w)
 }
 
 // modify changes the webhook of a call, and returns the result.
-func modify(ctx context.Context, c *feature.Call, edit func(*core.Update, *webhook) error) (OutgoingWebhook, error) {
+func modify(ctx context.Context, c *feature.Call, edit func(*engine.Update, *webhook) error) (OutgoingWebhook, error) {
 	var w webhook
-	err := c.Update(ctx, func(u *core.Update) (err error) {
+	err := c.Update(ctx, func(u *engine.Update) (err error) {
 		if w, err = find(u, c.Object); err == nil {
 			err = edit(u, &w)
 		}
@@ -163,7 +163,7 @@ func create(ctx context.Context, c *feature.Call, in NewOutgoingWebhook) (Outgoi
 	}
 	apply, err := prepare(ctx, c, OutgoingWebhookChange{URL: &in.URL, Events: in.Events, Rooms: in.Rooms, Private: &in.Private, Direct: &in.Direct, Paused: &in.Paused, Concurrency: in.Concurrency})
 	if err == nil {
-		err = c.Update(ctx, func(u *core.Update) error {
+		err = c.Update(ctx, func(u *engine.Update) error {
 			if err := apply(u, &w); err != nil {
 				return err
 			}
@@ -173,7 +173,7 @@ func create(ctx context.Context, c *feature.Call, in NewOutgoingWebhook) (Outgoi
 			return w.store(u)
 		})
 	}
-	if errors.Is(err, core.ErrRecordLimit) {
+	if errors.Is(err, engine.ErrRecordLimit) {
 		err = errFull
 	}
 	if err != nil {
@@ -193,7 +193,7 @@ func change(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (Out
 }
 
 // prepare checks a change, and returns the function that applies it.
-func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (func(*core.Update, *webhook) error, error) {
+func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (func(*engine.Update, *webhook) error, error) {
 	events, err := selectTypes(in.Events)
 	if err != nil {
 		return nil, err
@@ -213,7 +213,7 @@ func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (fu
 		}
 	}
 	onlyPause := in.URL == nil && events == nil && rooms == nil && !in.AllRooms && in.Private == nil && in.Direct == nil && in.Concurrency == nil
-	return func(_ *core.Update, w *webhook) error {
+	return func(_ *engine.Update, w *webhook) error {
 		resumes := w.Paused && in.Paused != nil && !*in.Paused
 		if assign(&w.Paused, in.Paused); onlyPause && !resumes {
 			return nil
@@ -252,14 +252,14 @@ func assign[T any](field, value *T) {
 	}
 }
 
-func kindOf(r core.Room) string {
+func kindOf(r engine.Room) string {
 	if r.Direct {
 		return "direct"
 	}
 	return "private"
 }
 
-func findRooms(c *feature.Call, in OutgoingWebhookChange) (rooms []core.Room, err error) {
+func findRooms(c *feature.Call, in OutgoingWebhookChange) (rooms []engine.Room, err error) {
 	switch {
 	case in.Rooms != nil && (len(in.Rooms) == 0 || in.AllRooms):
 		return nil, feature.Invalid("rooms", "malformed", "name at least one room, or leave rooms out")
@@ -303,8 +303,8 @@ func selectTypes(wanted []string) ([]string, error) {
 }
 
 // clientOf returns the client of the engine's Sender, or else one for public addresses.
-func clientOf(e *core.Engine) (client *outbound.Client, release func()) {
-	if s := core.Slot[Sender](e).Load(); s != nil {
+func clientOf(e *engine.Engine) (client *outbound.Client, release func()) {
+	if s := engine.Slot[Sender](e).Load(); s != nil {
 		return s.client, func() {}
 	}
 	client = outbound.New(outbound.Config{})
@@ -316,8 +316,8 @@ const secretOverlap = 24 * time.Hour
 
 func rotate(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebhook, error) {
 	secret := newSecret()
-	v, err := modify(ctx, c, func(_ *core.Update, w *webhook) error {
-		w.Secret, w.OldSecret, w.OldUntil = secret, w.Secret, now()+core.Time(secretOverlap.Milliseconds())
+	v, err := modify(ctx, c, func(_ *engine.Update, w *webhook) error {
+		w.Secret, w.OldSecret, w.OldUntil = secret, w.Secret, now()+engine.Time(secretOverlap.Milliseconds())
 		return w.mayChange(c.Who)
 	})
 	v.Secret = secretText(secret)
@@ -325,8 +325,8 @@ func rotate(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebho
 }
 
 func skip(ctx context.Context, c *feature.Call, _ feature.None) (result OutgoingWebhookSkip, _ error) {
-	var event core.ID
-	_, err := modify(ctx, c, func(u *core.Update, w *webhook) error {
+	var event engine.ID
+	_, err := modify(ctx, c, func(u *engine.Update, w *webhook) error {
 		s, _, err := statuses.Get(u, server, w.ID.String())
 		if s.FailingSince != 0 {
 			event, w.Skip = s.LastError.Event, s.LastError.Event
@@ -340,7 +340,7 @@ func skip(ctx context.Context, c *feature.Call, _ feature.None) (result Outgoing
 }
 
 func remove(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	return none, c.Update(ctx, func(u *core.Update) error {
+	return none, c.Update(ctx, func(u *engine.Update) error {
 		if _, err := find(u, c.Object); err != nil {
 			return err
 		}
@@ -348,7 +348,7 @@ func remove(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 	})
 }
 
-func removeState(u *core.Update, id core.ID) error {
+func removeState(u *engine.Update, id engine.ID) error {
 	failed, err := failedEvents(id).List(u, server)
 	return errors.Join(err, removeFailed(u, id, failed...), statuses.Remove(u, server, id.String()), u.RemoveConsumer(consumerName(id)))
 }
@@ -358,7 +358,7 @@ const testTimeout = 5 * time.Second
 
 func test(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebhookTest, error) {
 	var w webhook
-	err := c.Update(ctx, func(u *core.Update) (err error) { // every POST responds with a position
+	err := c.Update(ctx, func(u *engine.Update) (err error) { // every POST responds with a position
 		w, err = find(u, c.Object)
 		return err
 	})
@@ -377,7 +377,7 @@ func test(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebhook
 // endBackoff gives a failing webhook a new version, so that its owner, on any node, retries at once.
 // It leaves other webhooks alone, because a new version cancels the running request.
 func endBackoff(ctx context.Context, c *feature.Call) error {
-	return c.Update(ctx, func(u *core.Update) error {
+	return c.Update(ctx, func(u *engine.Update) error {
 		s, _, err := statuses.Get(u, server, c.Object.String())
 		if err != nil || s.FailingSince == 0 {
 			return err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
@@ -54,7 +54,7 @@ func TestPayloads(t *testing.T) {
 		expect("message.edited edited", "author.username=ann")
 		s.done(rooms.Join(bg, s.Engine, bot, s.hall))
 		expect("member.joined", "user.username=helper", "role=member")
-		s.done(s.Post(bg, bot, core.NewMessage{Room: s.hall, Body: "reply", ReplyTo: m}))
+		s.done(s.Post(bg, bot, engine.NewMessage{Room: s.hall, Body: "reply", ReplyTo: m}))
 		expect("message.posted reply", "author.bot=true", "message.reply_to="+m.String())
 		s.done(s.React(bg, bot, s.hall, m, "👍", false))
 		expect("reaction.added edited", "emoji=👍", "user.bot=true", "author.bot=false")
@@ -66,7 +66,7 @@ func TestPayloads(t *testing.T) {
 		expect("member.left", "user.username=helper", "role=")
 		yard := s.room(rooms.NewRoom{Name: "yard", Key: "order-18"})
 		expect("room.created", "room.key=order-18")
-		s.done(rooms.UpdateRoom(bg, s.Engine, s.ann, yard, core.RoomChange{Topic: new("tea")}))
+		s.done(rooms.UpdateRoom(bg, s.Engine, s.ann, yard, engine.RoomChange{Topic: new("tea")}))
 		expect("room.updated", "room.topic=tea", "user.username=ann")
 		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, yard))
 		expect("room.deleted", "room.id="+yard.String(), "room.name=yard")
@@ -80,8 +80,8 @@ func TestPayloads(t *testing.T) {
 func TestStreams(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		w := s.add(NewOutgoingWebhook{Events: []string{messagePosted, messageEdited, messageFinished}})
-		start := func() core.ID {
-			m, _, err := s.Post(bg, s.ann, core.NewMessage{Room: s.hall, Stream: true})
+		start := func() engine.ID {
+			m, _, err := s.Post(bg, s.ann, engine.NewMessage{Room: s.hall, Stream: true})
 			check(t, err)
 			s.done(s.Append(bg, s.ann, s.hall, m.ID, "half", nil))
 			return m.ID
@@ -94,7 +94,7 @@ func TestStreams(t *testing.T) {
 		}
 		m := start()
 		s.expect(time.Second)
-		s.done(s.Finish(bg, s.ann, s.hall, m, core.MessageChange{}, nil))
+		s.done(s.Finish(bg, s.ann, s.hall, m, engine.MessageChange{}, nil))
 		ends(0, "half", "finished")
 		start()
 		ends(2*time.Minute, "half…", "interrupted")
@@ -102,7 +102,7 @@ func TestStreams(t *testing.T) {
 		s.done(change(bg, s.call(w.ID), OutgoingWebhookChange{Paused: new(true), Events: []string{"message"}}))
 		m = start()
 		s.expect(2 * time.Minute)
-		s.done(s.Finish(bg, s.ann, s.hall, m, core.MessageChange{Body: new("late")}, nil))
+		s.done(s.Finish(bg, s.ann, s.hall, m, engine.MessageChange{Body: new("late")}, nil))
 		s.done(change(bg, s.call(w.ID), OutgoingWebhookChange{Paused: new(false)}))
 		s.expect(0, "message.started late", "message.finished late")
 	})
@@ -131,7 +131,7 @@ func TestRoomsAndRights(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		admin, bob := s.user(accounts.NewAccount{Username: "root", Admin: true}), s.user(accounts.NewAccount{Username: "bob"})
 		yard, den := s.room(rooms.NewRoom{Name: "yard"}), s.room(rooms.NewRoom{Name: "den", Private: true})
-		direct, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []core.ID{bob.User})
+		direct, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []engine.ID{bob.User})
 		check(t, err)
 		events := []string{messagePosted, roomDeleted}
 		s.add(NewOutgoingWebhook{URL: botURL + "/public", Events: events})
@@ -157,7 +157,7 @@ func TestRoomsAndRights(t *testing.T) {
 		if r := reaches("direct")[0]; !strings.Contains(r.field("data.room.member_ids"), bob.User.String()) {
 			t.Errorf("%s", r.body)
 		}
-		s.done(rooms.UpdateRoom(bg, s.Engine, s.ann, s.hall, core.RoomChange{Private: new(true)}))
+		s.done(rooms.UpdateRoom(bg, s.Engine, s.ann, s.hall, engine.RoomChange{Private: new(true)}))
 		s.post(s.hall, "d")
 		reaches("private")
 		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, yard))
@@ -166,21 +166,21 @@ func TestRoomsAndRights(t *testing.T) {
 		reaches("private public")
 		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, den))
 		reaches("private")
-		s.done(roomadmin.AdminDeleteRoom(bg, s.Engine, core.TheOperator, direct.ID))
+		s.done(roomadmin.AdminDeleteRoom(bg, s.Engine, engine.TheOperator, direct.ID))
 		reaches("direct")
 		if got := s.show(chosen.ID).roomsText(); got != "hall (private, not sent), "+yard.String()+" (deleted, not sent)" {
 			t.Error(got)
 		}
 
-		as := func(id core.ID) *feature.Call { return &feature.Call{Engine: s.Engine, Who: admin, Object: id} }
+		as := func(id engine.ID) *feature.Call { return &feature.Call{Engine: s.Engine, Who: admin, Object: id} }
 		refused := func(_ OutgoingWebhook, err error) {
 			t.Helper()
-			if !errors.Is(err, core.ErrForbidden) {
+			if !errors.Is(err, engine.ErrForbidden) {
 				t.Errorf("an administrator gets %v", err)
 			}
 		}
-		refused(create(bg, as(core.ID{}), NewOutgoingWebhook{URL: botURL, Private: true}))
-		refused(create(bg, as(core.ID{}), NewOutgoingWebhook{URL: botURL, Direct: true}))
+		refused(create(bg, as(engine.ID{}), NewOutgoingWebhook{URL: botURL, Private: true}))
+		refused(create(bg, as(engine.ID{}), NewOutgoingWebhook{URL: botURL, Direct: true}))
 		refused(change(bg, as(chosen.ID), OutgoingWebhookChange{Private: new(true)}))
 		refused(change(bg, as(private.ID), OutgoingWebhookChange{URL: new(botURL), Paused: new(true)}))
 		refused(change(bg, as(private.ID), OutgoingWebhookChange{Private: new(false)}))
@@ -212,7 +212,7 @@ func TestBadInput(t *testing.T) {
 			"add --private":                {URL: botURL, Rooms: []string{"den"}, Direct: true},
 			"may name 50 rooms":            {URL: botURL, Rooms: make([]string, maxRooms+1)},
 		} {
-			if _, err := create(bg, s.call(core.ID{}), n); core.AsError(err).Code != core.CodeInvalidField || !strings.Contains(err.Error(), want) {
+			if _, err := create(bg, s.call(engine.ID{}), n); engine.AsError(err).Code != engine.CodeInvalidField || !strings.Contains(err.Error(), want) {
 				t.Errorf("%v, want %q", err, want)
 			}
 		}
@@ -222,7 +222,7 @@ func TestBadInput(t *testing.T) {
 		}
 		w := s.add(largest)
 		s.done(rotate(bg, s.call(w.ID), none))
-		if _, err := change(bg, s.call(s.hall), OutgoingWebhookChange{}); !errors.Is(err, core.ErrNotFound) {
+		if _, err := change(bg, s.call(s.hall), OutgoingWebhookChange{}); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("an unknown webhook: %v", err)
 		}
 		if got := s.add(NewOutgoingWebhook{URL: "http://ann:pw@bot.test/a?key=1"}).URL; got != "http://ann:xxxxx@bot.test/a?xxxxx" {
@@ -279,7 +279,7 @@ func TestAppModeNeedsPrivate(t *testing.T) {
 				t.Errorf("got %v", err)
 			}
 		}
-		refused(create(bg, s.call(core.ID{}), NewOutgoingWebhook{URL: botURL}))
+		refused(create(bg, s.call(engine.ID{}), NewOutgoingWebhook{URL: botURL}))
 		w := s.add(NewOutgoingWebhook{Events: posts, Private: true})
 		refused(change(bg, s.call(w.ID), OutgoingWebhookChange{Private: new(false)}))
 		s.add(NewOutgoingWebhook{Events: posts, Direct: true})
@@ -420,16 +420,16 @@ func TestRotateAndRemove(t *testing.T) {
 			if r := s.expect(0, "message.posted one")[0]; !r.signedWith(w.Secret) || r.signedWith(old.Secret) != overlaps || s.show(w.ID).Secret != "" {
 				t.Errorf("%v", r.header)
 			}
-			s.done(s.Update(bg, func(u *core.Update) error { // a day passes
+			s.done(s.Update(bg, func(u *engine.Update) error { // a day passes
 				hook, err := find(u, w.ID)
-				hook.OldUntil -= core.Time(secretOverlap.Milliseconds())
+				hook.OldUntil -= engine.Time(secretOverlap.Milliseconds())
 				return errors.Join(err, hook.store(u))
 			}))
 		}
 		s.done(remove(bg, s.call(w.ID), none))
 		s.post(s.hall, "two")
 		s.expect(time.Minute)
-		left, err := s.Storage.RecordsOf(core.ID{})
+		left, err := s.Storage.RecordsOf(engine.ID{})
 		check(t, err)
 		for _, r := range left {
 			if strings.Contains(r.Key, w.ID.String()) {

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
@@ -20,13 +20,13 @@ const (
 
 // pacer makes the attempts of a dispatcher give way to posts.
 type pacer struct {
-	head func() core.Position // of the log
+	head func() engine.Position // of the log
 
 	mu      sync.Mutex
-	since   time.Time     // the start of this window
-	from    core.Position // the head then
-	busy    bool          // the last window was
-	left    int           // attempts, if busy
+	since   time.Time       // the start of this window
+	from    engine.Position // the head then
+	busy    bool            // the last window was
+	left    int             // attempts, if busy
 	running int
 }
 

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
@@ -13,7 +13,7 @@ func TestPacer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const unlimited = 100_000
 		seq, n := 1_000_000, background.Processors()
-		p := pacer{head: func() core.Position { return core.Position{}.With(1, uint64(seq)) }}
+		p := pacer{head: func() engine.Position { return engine.Position{}.With(1, uint64(seq)) }}
 		for _, c := range []struct{ grown, want int }{{0, unlimited}, {busyEvents*n + 1, busyAttempts * n}, {busyEvents*n - 1, unlimited}} {
 			time.Sleep(paceWindow)
 			seq += c.grown

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/appusers"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -33,24 +33,24 @@ const (
 // A webhook stores its types by name, so it never receives one that is added here later.
 var eventTypes = []struct {
 	name  string
-	kinds []core.Kind
+	kinds []engine.Kind
 }{
-	{messagePosted, []core.Kind{core.KindPosted}},
-	{messageEdited, []core.Kind{core.KindEdited}},
-	{messageDeleted, []core.Kind{core.KindDeleted}},
-	{messageStarted, []core.Kind{core.KindPosted}},
-	{messageFinished, []core.Kind{core.KindEdited}},
-	{reactionAdded, []core.Kind{core.KindReacted}},
-	{reactionRemoved, []core.Kind{core.KindReacted}},
-	{memberJoined, []core.Kind{core.KindMemberSet}},
-	{memberLeft, []core.Kind{core.KindMemberSet}},
-	{roomCreated, []core.Kind{core.KindRoomCreated}},
-	{roomUpdated, []core.Kind{core.KindRoomUpdated, core.KindRoomDetails, core.KindRoomArchived}},
-	{roomDeleted, []core.Kind{core.KindRoomDeleted}},
+	{messagePosted, []engine.Kind{engine.KindPosted}},
+	{messageEdited, []engine.Kind{engine.KindEdited}},
+	{messageDeleted, []engine.Kind{engine.KindDeleted}},
+	{messageStarted, []engine.Kind{engine.KindPosted}},
+	{messageFinished, []engine.Kind{engine.KindEdited}},
+	{reactionAdded, []engine.Kind{engine.KindReacted}},
+	{reactionRemoved, []engine.Kind{engine.KindReacted}},
+	{memberJoined, []engine.Kind{engine.KindMemberSet}},
+	{memberLeft, []engine.Kind{engine.KindMemberSet}},
+	{roomCreated, []engine.Kind{engine.KindRoomCreated}},
+	{roomUpdated, []engine.Kind{engine.KindRoomUpdated, engine.KindRoomDetails, engine.KindRoomArchived}},
+	{roomDeleted, []engine.Kind{engine.KindRoomDeleted}},
 	{notificationDue, notify.Kinds},
-	{messageData, []core.Kind{core.KindRecordSet}},
-	{roomData, []core.Kind{core.KindRecordSet}},
-	{reportCreated, []core.Kind{core.KindRecordSet}},
+	{messageData, []engine.Kind{engine.KindRecordSet}},
+	{roomData, []engine.Kind{engine.KindRecordSet}},
+	{reportCreated, []engine.Kind{engine.KindRecordSet}},
 }
 
 // optionalTypes are sent only to webhooks that ask for them.
@@ -59,76 +59,76 @@ var optionalTypes = []string{notificationDue, messageData, roomData, reportCreat
 // payload is the body of a request.
 type payload struct {
 	Type      string      `json:"type"`
-	Timestamp core.Time   `json:"timestamp"` // of the event
+	Timestamp engine.Time `json:"timestamp"` // of the event
 	Data      payloadData `json:"data"`
 }
 
 type payloadData struct {
-	Room    *room     `json:"room,omitempty"`
-	Message any       `json:"message,omitempty"` // an core.Message or a draft
-	Author  *user     `json:"author,omitempty"`  // of Message
-	User    *user     `json:"user,omitempty"`    // the member, or the user who acted
-	Emoji   string    `json:"emoji,omitempty"`
-	Role    core.Role `json:"role,omitempty"`
-	Reason  string    `json:"reason,omitempty"` // of a report
+	Room    *room       `json:"room,omitempty"`
+	Message any         `json:"message,omitempty"` // an engine.Message or a draft
+	Author  *user       `json:"author,omitempty"`  // of Message
+	User    *user       `json:"user,omitempty"`    // the member, or the user who acted
+	Emoji   string      `json:"emoji,omitempty"`
+	Role    engine.Role `json:"role,omitempty"`
+	Reason  string      `json:"reason,omitempty"` // of a report
 
 	Recipients []recipient `json:"recipients,omitempty"`
 }
 
 type room struct {
-	core.Room
-	Key       string    `json:"key,omitempty"`
-	MemberIDs []core.ID `json:"member_ids,omitempty"` // of a direct room
+	engine.Room
+	Key       string      `json:"key,omitempty"`
+	MemberIDs []engine.ID `json:"member_ids,omitempty"` // of a direct room
 }
 
 type user struct {
-	core.User
+	engine.User
 	Subject string `json:"sub,omitempty"`
 	appusers.UserData
 }
 
 // classify returns the payload of an event without its room, message and users, and the IDs of the
 // message and of the user. The type is empty for events that no webhook sends.
-func classify(ev *core.Event) (p payload, message, user core.ID) {
+func classify(ev *engine.Event) (p payload, message, user engine.ID) {
 	p.Timestamp = ev.Stamp.Time()
 	switch e := ev.Payload.(type) {
-	case *core.Posted:
+	case *engine.Posted:
 		p.Type, message = messagePosted, ev.ID()
 		if e.Stream {
 			p.Type = messageStarted
 		}
-	case *core.Edited:
+	case *engine.Edited:
 		p.Type, message = messageEdited, e.Message
 		if e.End != "" {
 			p.Type = messageFinished
 		}
-	case *core.Deleted:
+	case *engine.Deleted:
 		p.Type, message, user = messageDeleted, e.Message, ev.User
-	case *core.Reacted:
+	case *engine.Reacted:
 		p.Type, message, user, p.Data.Emoji = reactionAdded, e.Message, ev.User, e.Emoji
 		if e.Remove {
 			p.Type = reactionRemoved
 		}
-	case *core.MemberSet:
+	case *engine.MemberSet:
 		p.Type, user, p.Data.Role = memberJoined, ev.User, e.Role
-		if e.Role == core.RoleNone {
+		if e.Role == engine.RoleNone {
 			p.Type = memberLeft
 		}
-	case *core.RoomCreated:
+	case *engine.RoomCreated:
 		p.Type, user = roomCreated, ev.User
-	case *core.RoomUpdated:
+	case *engine.RoomUpdated:
 		p.Type, user = roomUpdated, e.By
-	case *core.RoomDetails:
+	case *engine.RoomDetails:
 		p.Type, user = roomUpdated, e.By
-	case *core.RoomArchived:
+	case *engine.RoomArchived:
 		p.Type, user = roomUpdated, e.By
-	case *core.RoomDeleted:
+	case *engine.RoomDeleted:
 		p.Type, user = roomDeleted, e.By
-	case *core.RecordSet:
+	case *engine.RecordSet:
 		switch message, user = e.Message, moderation.Reporter(e); {
-		case e.Type == core.RecordMessageData:
+		case e.Type == engine.RecordMessageData:
 			p.Type = messageData
-		case e.Type == core.RecordRoomData:
+		case e.Type == engine.RecordRoomData:
 			p.Type = roomData
 		case !user.IsZero():
 			p.Type = reportCreated
@@ -138,7 +138,7 @@ func classify(ev *core.Event) (p payload, message, user core.ID) {
 }
 
 // payloadOf describes an event by the present state. It returns nil if the webhook does not send it.
-func (w *webhook) payloadOf(e *core.Engine, ev *core.Event) (*payload, error) {
+func (w *webhook) payloadOf(e *engine.Engine, ev *engine.Event) (*payload, error) {
 	p, messageID, userID := classify(ev)
 	if !slices.Contains(w.Events, p.Type) {
 		return nil, nil
@@ -148,7 +148,7 @@ func (w *webhook) payloadOf(e *core.Engine, ev *core.Event) (*payload, error) {
 		return nil, err
 	}
 	if p.Data.Room = (&room{Room: r}); !deleted {
-		d, err := e.Details(core.Message{Room: r.ID})
+		d, err := e.Details(engine.Message{Room: r.ID})
 		if err != nil {
 			return nil, err
 		}
@@ -159,13 +159,13 @@ func (w *webhook) payloadOf(e *core.Engine, ev *core.Event) (*payload, error) {
 	if p.Data.User, err = userOf(e, userID); err != nil || messageID.IsZero() {
 		return &p, err
 	}
-	m, err := e.Store().Message(r.ID, messageID, core.ID{})
-	missing := errors.Is(err, core.ErrNotFound) // erased, or a hidden repeat of another post
+	m, err := e.Store().Message(r.ID, messageID, engine.ID{})
+	missing := errors.Is(err, engine.ErrNotFound) // erased, or a hidden repeat of another post
 	switch {
 	case err != nil && !missing:
 		return nil, err
 	case p.Type == messageDeleted:
-		m = core.Message{ID: messageID, Room: r.ID, User: m.User, At: messageID.Time(), ReplyTo: m.ReplyTo, Deleted: true}
+		m = engine.Message{ID: messageID, Room: r.ID, User: m.User, At: messageID.Time(), ReplyTo: m.ReplyTo, Deleted: true}
 	case missing || m.Deleted || isOverruled(ev, m):
 		return nil, nil
 	case p.Type == reportCreated:
@@ -181,20 +181,20 @@ func (w *webhook) payloadOf(e *core.Engine, ev *core.Event) (*payload, error) {
 
 // isOverruled reports whether an event interrupted a stream that has been finished since. The present
 // text would make it a second copy of that event.
-func isOverruled(ev *core.Event, m core.Message) bool {
-	edit, ok := ev.Payload.(*core.Edited)
-	return ok && edit.End == core.StreamInterrupted && m.Stream == core.StreamFinished
+func isOverruled(ev *engine.Event, m engine.Message) bool {
+	edit, ok := ev.Payload.(*engine.Edited)
+	return ok && edit.End == engine.StreamInterrupted && m.Stream == engine.StreamFinished
 }
 
 // maxDirectMembers exceeds the size of any direct room.
 const maxDirectMembers = 100
 
-func roomOf(e *core.Engine, d core.MessageDetails) (*room, error) {
+func roomOf(e *engine.Engine, d engine.MessageDetails) (*room, error) {
 	r := &room{Room: d.InRoom, Key: d.RoomKey}
 	if !r.Direct {
 		return r, nil
 	}
-	members, err := e.Store().Members(r.ID, core.ID{}, maxDirectMembers)
+	members, err := e.Store().Members(r.ID, engine.ID{}, maxDirectMembers)
 	for _, m := range members {
 		r.MemberIDs = append(r.MemberIDs, m.ID)
 	}
@@ -202,14 +202,14 @@ func roomOf(e *core.Engine, d core.MessageDetails) (*room, error) {
 }
 
 // userOf returns nil for the zero ID, and only the ID of an account that never reached this node.
-func userOf(e *core.Engine, id core.ID) (*user, error) {
+func userOf(e *engine.Engine, id engine.ID) (*user, error) {
 	if id.IsZero() {
 		return nil, nil
 	}
-	d, err := e.Details(core.Message{User: id})
-	if errors.Is(err, core.ErrNotFound) {
-		return &user{User: core.User{ID: id}}, nil
+	d, err := e.Details(engine.Message{User: id})
+	if errors.Is(err, engine.ErrNotFound) {
+		return &user{User: engine.User{ID: id}}, nil
 	}
 	data, dataErr := appusers.DataOf(e.Store(), id)
-	return &user{d.Author.User, d.Author.Subject, data}, core.FirstError(err, dataErr)
+	return &user{d.Author.User, d.Author.Subject, data}, engine.FirstError(err, dataErr)
 }

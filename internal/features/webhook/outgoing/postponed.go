@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // A recipient whose client has postponed a message gets notification.due later, in a request of its own. That
@@ -13,7 +13,7 @@ import (
 
 // postponement has the recipients that an event's notification is still owed to.
 type postponement struct {
-	users []core.ID // in order
+	users []engine.ID // in order
 	until time.Time
 }
 
@@ -24,12 +24,12 @@ const maxPostponed = 500_000
 func newPostponer(w *worker, hook webhook) *dispatcher {
 	hook.Concurrency = max(1, hook.Concurrency)
 	d := newDispatcher(w, hook)
-	d.postponements = map[core.ID]postponement{}
+	d.postponements = map[engine.ID]postponement{}
 	return d
 }
 
 // postpone queues the notification of some users, and reports false if too many are waiting.
-func (d *dispatcher) postpone(ctx context.Context, ev *core.Event, p postponement) bool {
+func (d *dispatcher) postpone(ctx context.Context, ev *engine.Event, p postponement) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if _, queued := d.postponements[ev.ID()]; queued {
@@ -44,7 +44,7 @@ func (d *dispatcher) postpone(ctx context.Context, ev *core.Event, p postponemen
 }
 
 // progressOf returns where the delivery of an event begins.
-func (d *dispatcher) progressOf(event core.ID) progress {
+func (d *dispatcher) progressOf(event engine.ID) progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	p, found := d.postponements[event]
@@ -54,16 +54,16 @@ func (d *dispatcher) progressOf(event core.ID) progress {
 	return progress{event: event, sent: true, recipients: p.users, until: p.until}
 }
 
-func (d *dispatcher) forgetLocked(event core.ID) {
+func (d *dispatcher) forgetLocked(event engine.ID) {
 	d.postponedUsers -= len(d.postponements[event].users)
 	delete(d.postponements, event)
 }
 
-// unfinishedOf implements core.Consumer.Unfinished. An event enters the postponer before it leaves the
+// unfinishedOf implements engine.Consumer.Unfinished. An event enters the postponer before it leaves the
 // first dispatcher, so that must be asked first.
-func unfinishedOf(dispatchers ...*dispatcher) func() map[core.Origin]uint64 {
-	return func() map[core.Origin]uint64 {
-		lowest := map[core.Origin]uint64{}
+func unfinishedOf(dispatchers ...*dispatcher) func() map[engine.Origin]uint64 {
+	return func() map[engine.Origin]uint64 {
+		lowest := map[engine.Origin]uint64{}
 		for _, d := range dispatchers {
 			d.lowerToUnfinished(lowest)
 		}

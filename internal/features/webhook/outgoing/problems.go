@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
@@ -14,8 +14,8 @@ var problems = []feature.Problem{{
 	Name: "webhook_failing", Title: "An outgoing webhook fails", Shared: true, After: 30 * time.Second,
 	Consequence: "Its receiver gets events late, or not at all.",
 	Remedy:      "Repair the receiver, or remove the webhook. `klatch admin outgoing-webhook list` shows its backlog." + outbound.ProxyAdvice,
-	Find: func(e *core.Engine, _ time.Time) string {
-		if s := core.Slot[Sender](e).Load(); s != nil {
+	Find: func(e *engine.Engine, _ time.Time) string {
+		if s := engine.Slot[Sender](e).Load(); s != nil {
 			return strings.Join(s.failing(), "; ")
 		}
 		return ""
@@ -24,8 +24,8 @@ var problems = []feature.Problem{{
 	Name: "before_post_failing", Title: "The before-post webhook fails", Critical: true, After: 10 * time.Second,
 	Consequence: "Posts are rejected or, with `--before-post-failure allow`, stored unchecked.",
 	Remedy:      "Repair the receiver at `--before-post-url`. Then post a message: the problem ends with the next one that it checks, or after a day." + outbound.ProxyAdvice,
-	Find: func(e *core.Engine, now time.Time) string {
-		if b := core.Slot[BeforePost](e).Load(); b != nil {
+	Find: func(e *engine.Engine, now time.Time) string {
+		if b := engine.Slot[BeforePost](e).Load(); b != nil {
 			return b.attempts.Failing(2, now.Add(-24*time.Hour))
 		}
 		return ""

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 )
 
@@ -34,13 +34,13 @@ func random() uint64 {
 	return binary.BigEndian.Uint64(b[:])
 }
 
-func now() core.Time { return core.Time(time.Now().UnixMilli()) }
+func now() engine.Time { return engine.Time(time.Now().UnixMilli()) }
 
 // newID returns an ID for something that is not an event of the log.
-func newID() core.ID { return core.MakeID(core.StampAt(time.Now()), core.Origin(random())) }
+func newID() engine.ID { return engine.MakeID(engine.StampAt(time.Now()), engine.Origin(random())) }
 
 // signed returns a request with a signature for each secret. The timestamp is that of this attempt.
-func signed(url string, id core.ID, p any, secrets ...[]byte) (outbound.Request, error) {
+func signed(url string, id engine.ID, p any, secrets ...[]byte) (outbound.Request, error) {
 	var body bytes.Buffer
 	encoder := json.NewEncoder(&body)
 	encoder.SetEscapeHTML(false)

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
@@ -26,18 +26,18 @@ type Config struct {
 
 // Sender runs the webhooks on one node. Without webhooks it is one sleeping goroutine.
 type Sender struct {
-	engine  *core.Engine
+	engine  *engine.Engine
 	client  *outbound.Client
 	rule    *notify.Rule
 	log     *slog.Logger
 	cancel  context.CancelFunc
 	running sync.WaitGroup
-	workers atomic.Pointer[map[core.ID]*worker] // replaced, never changed
+	workers atomic.Pointer[map[engine.ID]*worker] // replaced, never changed
 
 	delivered, failed, skipped atomic.Uint64
 }
 
-func startService(e *core.Engine, config Config) (stop func() error, err error) {
+func startService(e *engine.Engine, config Config) (stop func() error, err error) {
 	rule, err := notify.RuleOf(e)
 	if err != nil {
 		return nil, err
@@ -46,11 +46,11 @@ func startService(e *core.Engine, config Config) (stop func() error, err error) 
 }
 
 // startSender starts a sender. Close it before the engine.
-func startSender(e *core.Engine, client *outbound.Client, rule *notify.Rule, log *slog.Logger) *Sender {
+func startSender(e *engine.Engine, client *outbound.Client, rule *notify.Rule, log *slog.Logger) *Sender {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Sender{engine: e, client: client, rule: rule, log: log, cancel: cancel}
-	s.workers.Store(&map[core.ID]*worker{})
-	core.Slot[Sender](e).Store(s)
+	s.workers.Store(&map[engine.ID]*worker{})
+	engine.Slot[Sender](e).Store(s)
 	if !client.Off() {
 		s.running.Go(func() { s.follow(ctx, func() error { return s.reconcile(ctx) }) })
 	}
@@ -58,14 +58,14 @@ func startSender(e *core.Engine, client *outbound.Client, rule *notify.Rule, log
 }
 
 // InUse reports whether a store has an outgoing webhook.
-func InUse(from core.Reader) (bool, error) {
+func InUse(from engine.Reader) (bool, error) {
 	list, err := webhooks.List(from, server)
 	return len(list) > 0, err
 }
 
 // Close cancels the running requests, and stores positions and statuses.
 func (s *Sender) Close() error {
-	core.Slot[Sender](s.engine).Store(nil)
+	engine.Slot[Sender](s.engine).Store(nil)
 	s.cancel()
 	s.running.Wait()
 	return nil
@@ -96,7 +96,7 @@ func (s *Sender) reconcile(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	old, next := maps.Clone(*s.workers.Load()), map[core.ID]*worker{}
+	old, next := maps.Clone(*s.workers.Load()), map[engine.ID]*worker{}
 	for _, r := range list {
 		id := r.Value.ID
 		if next[id] = old[id]; next[id] == nil {
@@ -115,7 +115,7 @@ func (s *Sender) reconcile(ctx context.Context) error {
 // also ends a backoff.
 type worker struct {
 	*Sender
-	id       core.ID
+	id       engine.ID
 	cancel   context.CancelFunc
 	report   reporter
 	warnings *ratelimit.Limiter[struct{}]
@@ -128,14 +128,14 @@ type worker struct {
 }
 
 // workerOf returns nil if the node does not run the webhook.
-func workerOf(e *core.Engine, id core.ID) *worker {
-	if s := core.Slot[Sender](e).Load(); s != nil {
+func workerOf(e *engine.Engine, id engine.ID) *worker {
+	if s := engine.Slot[Sender](e).Load(); s != nil {
 		return (*s.workers.Load())[id]
 	}
 	return nil
 }
 
-func (s *Sender) startWorker(ctx context.Context, id core.ID) *worker {
+func (s *Sender) startWorker(ctx context.Context, id engine.ID) *worker {
 	w := &worker{Sender: s, id: id, report: reporter{changed: make(chan struct{}, 1)}, resends: make(chan resendJob)}
 	w.warnings = ratelimit.NewLimiter[struct{}](ratelimit.Rate{PerSecond: .1, Burst: 10}, time.Now)
 	ctx, w.cancel = context.WithCancel(ctx)
@@ -152,7 +152,7 @@ func (w *worker) run(ctx context.Context) {
 	defer func() { stop() }()
 	w.follow(ctx, func() error {
 		hook, err := find(w.engine.Store(), w.id)
-		if errors.Is(err, core.ErrNotFound) {
+		if errors.Is(err, engine.ErrNotFound) {
 			return nil // reconcile ends the worker
 		}
 		if err != nil || hook.Version == version {
@@ -201,12 +201,12 @@ func (w *worker) logFailure(err error, retryIn time.Duration) {
 
 // cleanUp removes what this node has written for a webhook while that was being removed.
 func (w *worker) cleanUp() {
-	if _, err := find(w.engine.Store(), w.id); !errors.Is(err, core.ErrNotFound) {
+	if _, err := find(w.engine.Store(), w.id); !errors.Is(err, engine.ErrNotFound) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 	defer cancel()
-	_, _ = w.engine.Update(ctx, func(u *core.Update) error { return removeState(u, w.id) }) // else a few bytes remain
+	_, _ = w.engine.Update(ctx, func(u *engine.Update) error { return removeState(u, w.id) }) // else a few bytes remain
 }
 
 // Stats describes the webhooks on this node.
@@ -217,10 +217,10 @@ type Stats struct {
 }
 
 // WithQueues adds the events and failures in dispatchers to the statistics of their consumers.
-func (s *Sender) WithQueues(list []core.ConsumerStats) []core.ConsumerStats {
+func (s *Sender) WithQueues(list []engine.ConsumerStats) []engine.ConsumerStats {
 	for id, w := range *s.workers.Load() {
 		name := consumerName(id)
-		if i := slices.IndexFunc(list, func(c core.ConsumerStats) bool { return c.Name == name }); i >= 0 {
+		if i := slices.IndexFunc(list, func(c engine.ConsumerStats) bool { return c.Name == name }); i >= 0 {
 			list[i].Lag += uint64(w.queue.Load().length())
 			list[i].Failures += w.queueFailures.Load()
 		}

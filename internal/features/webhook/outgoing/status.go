@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 const (
@@ -19,11 +19,11 @@ const (
 
 // OutgoingWebhookStatus has the results of a webhook's requests, up to 5 seconds ago.
 type OutgoingWebhookStatus struct {
-	LastSuccess core.Time `json:"last_success_at,omitzero"`
+	LastSuccess engine.Time `json:"last_success_at,omitzero"`
 	// LastError stays after a success.
 	LastError OutgoingWebhookFailure `json:"last_error,omitzero"`
 	// FailingSince is set while the event of the last error is being retried.
-	FailingSince core.Time `json:"failing_since,omitzero"`
+	FailingSince engine.Time `json:"failing_since,omitzero"`
 	// Skipped counts the events that were ever set aside.
 	Skipped int `json:"skipped" schema:"minimum=0"`
 	// LastSkipped lists the last ten of them, oldest first.
@@ -33,10 +33,10 @@ type OutgoingWebhookStatus struct {
 // OutgoingWebhookFailure is an event that could not be delivered.
 type OutgoingWebhookFailure struct {
 	// Event is the value of the header webhook-id.
-	Event core.ID `json:"event"`
+	Event engine.ID `json:"event"`
 	// At is when the event first failed in this way.
-	At      core.Time `json:"at"`
-	Message string    `json:"message"`
+	At      engine.Time `json:"at"`
+	Message string      `json:"message"`
 }
 
 // reporter collects the results on this node. A failure that repeats changes nothing, so a dead
@@ -76,7 +76,7 @@ func (r *reporter) succeeded() {
 	})
 }
 
-func (r *reporter) failed(event core.ID, err error) {
+func (r *reporter) failed(event engine.ID, err error) {
 	failure := OutgoingWebhookFailure{Event: event, At: now(), Message: fmt.Sprintf("%.250s", causeOf(err))}
 	r.update(func(s *OutgoingWebhookStatus) bool {
 		same := s.FailingSince != 0 && s.LastError.Event == event
@@ -124,7 +124,7 @@ func (w *worker) storeStatus() {
 	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 	defer cancel()
 	local := w.report.read()
-	err := w.changeStatus(ctx, func(_ *core.Update, s *OutgoingWebhookStatus) error {
+	err := w.changeStatus(ctx, func(_ *engine.Update, s *OutgoingWebhookStatus) error {
 		if s.FailingSince == 0 || local.FailingSince == 0 || s.LastError.Event != local.LastError.Event {
 			s.FailingSince = local.FailingSince
 		}
@@ -142,7 +142,7 @@ func (w *worker) storeSkipped(ctx context.Context, f failedEvent, keep bool) err
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	w.kept.add()
-	return w.changeStatus(ctx, func(u *core.Update, s *OutgoingWebhookStatus) error {
+	return w.changeStatus(ctx, func(u *engine.Update, s *OutgoingWebhookStatus) error {
 		if !slices.ContainsFunc(s.LastSkipped, func(old OutgoingWebhookFailure) bool { return old.Event == f.Event }) {
 			s.Skipped++
 			s.LastSkipped = append(s.LastSkipped[max(0, len(s.LastSkipped)-maxSkipped+1):], OutgoingWebhookFailure{f.Event, f.At, f.Message})
@@ -157,8 +157,8 @@ func (w *worker) storeSkipped(ctx context.Context, f failedEvent, keep bool) err
 	})
 }
 
-func (w *worker) changeStatus(ctx context.Context, change func(*core.Update, *OutgoingWebhookStatus) error) error {
-	_, err := w.engine.Update(ctx, func(u *core.Update) error {
+func (w *worker) changeStatus(ctx context.Context, change func(*engine.Update, *OutgoingWebhookStatus) error) error {
+	_, err := w.engine.Update(ctx, func(u *engine.Update) error {
 		if _, err := find(u, w.id); err != nil {
 			return err
 		}
@@ -171,7 +171,7 @@ func (w *worker) changeStatus(ctx context.Context, change func(*core.Update, *Ou
 		}
 		return statuses.Set(u, server, w.id.String(), s)
 	})
-	if errors.Is(err, core.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) {
 		return nil // the webhook is removed
 	}
 	return err

@@ -9,17 +9,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // OutgoingWebhook is a URL that receives events.
 type OutgoingWebhook struct {
-	ID core.ID `json:"id"`
+	ID engine.ID `json:"id"`
 	// URL is shown without its password and query.
 	URL    string   `json:"url"`
 	Events []string `json:"events"`
 	// Bot is the bot whose presses and commands it receives.
-	Bot core.ID `json:"bot,omitzero"`
+	Bot engine.ID `json:"bot,omitzero"`
 	// Rooms is absent if the webhook sends all rooms.
 	Rooms []OutgoingWebhookRoom `json:"rooms,omitempty"`
 	// Private says whether private rooms are included.
@@ -38,8 +38,8 @@ type OutgoingWebhook struct {
 
 // OutgoingWebhookRoom is a room that a webhook names.
 type OutgoingWebhookRoom struct {
-	ID   core.ID `json:"id"`
-	Name string  `json:"name"` // empty if the room is deleted
+	ID   engine.ID `json:"id"`
+	Name string    `json:"name"` // empty if the room is deleted
 	// Excluded says why the room's events are not sent: it is deleted, or has become private.
 	Excluded string `json:"excluded,omitempty"`
 }
@@ -60,10 +60,10 @@ type OutgoingWebhookTest struct {
 // OutgoingWebhookSkip names the event that is given up.
 type OutgoingWebhookSkip struct {
 	// Event is absent if none was failing.
-	Event core.ID `json:"event,omitzero"`
+	Event engine.ID `json:"event,omitzero"`
 }
 
-func (w *webhook) view(e *core.Engine) (v OutgoingWebhook, err error) {
+func (w *webhook) view(e *engine.Engine) (v OutgoingWebhook, err error) {
 	v = OutgoingWebhook{ID: w.ID, URL: redacted(w.URL), Events: w.Events, Bot: w.Bot, Private: w.Private, Direct: w.Direct, Paused: w.Paused, Concurrency: max(1, w.Concurrency)}
 	for _, id := range w.Rooms {
 		r, deleted, err := roomOrRemains(e.Store(), id)
@@ -135,7 +135,7 @@ func (v *OutgoingWebhook) roomsText() string {
 	return text
 }
 
-func timeText(t core.Time) string {
+func timeText(t engine.Time) string {
 	if t == 0 {
 		return ""
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -18,36 +18,36 @@ const (
 // The key of both types is the webhook's ID. The URL may be a secret too. The name of statuses makes
 // the engine treat them like checkpoints, which sessions skip when they resume.
 var (
-	webhooks = core.RecordType[webhook]{
+	webhooks = engine.RecordType[webhook]{
 		Name: "webhook.outgoing", Owner: lifecycle.Server, Limit: maxWebhooks, Secret: true, NoCopy: true,
 		Refs: lifecycle.Refs{"id": lifecycle.Other, "rooms": lifecycle.WeakRoom, "skip": lifecycle.Other, "bot": lifecycle.WeakUser},
 	}
-	statuses = core.RecordType[OutgoingWebhookStatus]{
+	statuses = engine.RecordType[OutgoingWebhookStatus]{
 		Name: "consumer.webhook", Owner: lifecycle.Server,
 		Refs: lifecycle.Refs{"last_error.event": lifecycle.Other, "last_skipped.event": lifecycle.Other},
 	}
 )
 
-var server core.RecordOwner
+var server engine.RecordOwner
 
 type webhook struct {
-	ID      core.ID   `json:"id"`
-	Version uint64    `json:"version"` // random, and new with each change
-	URL     string    `json:"url"`
-	Events  []string  `json:"events"`
-	Rooms   []core.ID `json:"rooms,omitempty"` // empty: all
-	Private bool      `json:"private,omitempty"`
-	Direct  bool      `json:"direct,omitempty"`
-	Paused  bool      `json:"paused,omitempty"`
-	Skip    core.ID   `json:"skip,omitzero"` // an event that an administrator has given up
-	Bot     core.ID   `json:"bot,omitzero"`  // see BotWebhook
+	ID      engine.ID   `json:"id"`
+	Version uint64      `json:"version"` // random, and new with each change
+	URL     string      `json:"url"`
+	Events  []string    `json:"events"`
+	Rooms   []engine.ID `json:"rooms,omitempty"` // empty: all
+	Private bool        `json:"private,omitempty"`
+	Direct  bool        `json:"direct,omitempty"`
+	Paused  bool        `json:"paused,omitempty"`
+	Skip    engine.ID   `json:"skip,omitzero"` // an event that an administrator has given up
+	Bot     engine.ID   `json:"bot,omitzero"`  // see BotWebhook
 
 	// Concurrency is zero in webhooks of earlier releases, which promised one order for all rooms.
 	Concurrency int `json:"concurrency,omitempty"`
 
-	Secret    []byte    `json:"secret"`
-	OldSecret []byte    `json:"old_secret,omitempty"`
-	OldUntil  core.Time `json:"old_until,omitzero"`
+	Secret    []byte      `json:"secret"`
+	OldSecret []byte      `json:"old_secret,omitempty"`
+	OldUntil  engine.Time `json:"old_until,omitzero"`
 }
 
 // secrets returns those that sign a request now.
@@ -58,9 +58,9 @@ func (w *webhook) secrets() [][]byte {
 	return [][]byte{w.Secret}
 }
 
-var errNoWebhook = &core.Error{Code: core.CodeNotFound, Message: "there is no such outgoing webhook"}
+var errNoWebhook = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such outgoing webhook"}
 
-func find(from core.Reader, id core.ID) (webhook, error) {
+func find(from engine.Reader, id engine.ID) (webhook, error) {
 	w, found, err := webhooks.Get(from, server, id.String())
 	if err == nil && !found {
 		err = errNoWebhook
@@ -76,8 +76,8 @@ type versionCache struct {
 }
 
 // read returns the stored version of a webhook.
-func (c *versionCache) read(store core.RecordReader, id core.ID) (uint64, error) {
-	stored, err := store.Record(core.ID{}, core.ID{}, webhooks.Name, id.String())
+func (c *versionCache) read(store engine.RecordReader, id engine.ID) (uint64, error) {
+	stored, err := store.Record(engine.ID{}, engine.ID{}, webhooks.Name, id.String())
 	if err != nil {
 		return 0, err
 	}
@@ -89,7 +89,7 @@ func (c *versionCache) read(store core.RecordReader, id core.ID) (uint64, error)
 	}
 	w, found, err := webhooks.Decode(store, &stored)
 	if !found {
-		return 0, core.FirstError(err, errNoWebhook)
+		return 0, engine.FirstError(err, errNoWebhook)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -97,17 +97,17 @@ func (c *versionCache) read(store core.RecordReader, id core.ID) (uint64, error)
 	return w.Version, nil
 }
 
-func consumerName(id core.ID) string { return "webhook:" + id.String() }
+func consumerName(id engine.ID) string { return "webhook:" + id.String() }
 
 // consumer returns the webhook's consumer, without a handler.
-func (w *webhook) consumer(store core.FullStore) core.Consumer {
-	c := core.Consumer{Name: consumerName(w.ID), Ordered: true, Paused: w.Paused}
+func (w *webhook) consumer(store engine.FullStore) engine.Consumer {
+	c := engine.Consumer{Name: consumerName(w.ID), Ordered: true, Paused: w.Paused}
 	for _, t := range eventTypes {
 		if slices.Contains(w.Events, t.name) {
 			c.Kinds = append(c.Kinds, t.kinds...)
 		}
 	}
-	c.Rooms = func(id core.ID) bool {
+	c.Rooms = func(id engine.ID) bool {
 		if id.IsZero() || len(w.Events) == 0 || len(w.Rooms) > 0 && !slices.Contains(w.Rooms, id) {
 			return false
 		}
@@ -118,7 +118,7 @@ func (w *webhook) consumer(store core.FullStore) core.Consumer {
 }
 
 // covers reports whether the webhook may send events of this kind of room.
-func (w *webhook) covers(room core.Room) bool {
+func (w *webhook) covers(room engine.Room) bool {
 	if room.Direct {
 		return w.Direct
 	}
@@ -128,14 +128,14 @@ func (w *webhook) covers(room core.Room) bool {
 var errNoRoom = errors.New("the room of the event has not arrived from the node that created it")
 
 // roomOrRemains returns a room, or what the store still knows of a deleted one.
-func roomOrRemains(store core.FullStore, id core.ID) (room core.Room, deleted bool, err error) {
+func roomOrRemains(store engine.FullStore, id engine.ID) (room engine.Room, deleted bool, err error) {
 	room, err = store.Room(id)
-	if !errors.Is(err, core.ErrNotFound) {
+	if !errors.Is(err, engine.ErrNotFound) {
 		return room, false, err
 	}
 	state, err := store.RoomState(id)
-	if errors.Is(err, core.ErrNotFound) || err == nil && state.Deleted == 0 {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && state.Deleted == 0 {
 		err = errNoRoom
 	}
-	return core.Room{ID: id, Name: state.Name, Private: state.Private, Direct: state.Name == ""}, true, err
+	return engine.Room{ID: id, Name: state.Name, Private: state.Private, Direct: state.Name == ""}, true, err
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/tools/company"
 )
@@ -74,14 +74,14 @@ func (s *seeder) planDirect(person, n, direction int) {
 	}
 }
 
-func (s *seeder) addDirect(b *core.Batch, i int) error {
+func (s *seeder) addDirect(b *engine.Batch, i int) error {
 	r := &s.Rooms[i]
-	users := []core.ID{s.users[r.Members[0]].User, s.users[r.Members[1]].User}
-	slices.SortFunc(users, core.ID.Compare)
+	users := []engine.ID{s.users[r.Members[0]].User, s.users[r.Members[1]].User}
+	slices.SortFunc(users, engine.ID.Compare)
 	id, _ := rooms.DirectRoomID(users)
 	s.rooms[i].id, r.ID = id, id.String()
-	return b.Append(&core.Event{Kind: core.KindRoomCreated, Room: id, User: users[0], Payload: &core.RoomCreated{Private: true, Direct: true,
-		Members: []core.MemberRole{{User: users[0], Role: core.RoleMember}, {User: users[1], Role: core.RoleMember}}}})
+	return b.Append(&engine.Event{Kind: engine.KindRoomCreated, Room: id, User: users[0], Payload: &engine.RoomCreated{Private: true, Direct: true,
+		Members: []engine.MemberRole{{User: users[0], Role: engine.RoleMember}, {User: users[1], Role: engine.RoleMember}}}})
 }
 
 func (s *seeder) isUnread(room int) bool { return s.unread.from <= room && room < s.unread.to }
@@ -142,11 +142,11 @@ func (s *seeder) sampleOlder(room int) {
 func (s *seeder) agedPost(b *batch, room int) error {
 	r := &s.rooms[room]
 	if s.isUnread(room) { // like a feed of alerts, it has no threads
-		p := &core.Posted{Body: s.texts.Text(room)}
+		p := &engine.Posted{Body: s.texts.Text(room)}
 		if s.percent(1) {
 			s.mention(p, room)
 		}
-		return b.append(&core.Event{Kind: core.KindPosted, Room: r.id, User: s.users[s.member(room)].User, Payload: p})
+		return b.append(&engine.Event{Kind: engine.KindPosted, Room: r.id, User: s.users[s.member(room)].User, Payload: p})
 	}
 	switch err := s.post(b, room); {
 	case err != nil:
@@ -154,7 +154,7 @@ func (s *seeder) agedPost(b *batch, room int) error {
 	case s.percent(10):
 		return s.read(b, room, s.member(room)) // addMarkers supersedes it
 	case r.last == r.root && s.percent(10):
-		return b.append(&core.Event{Kind: core.KindEdited, Room: r.id, User: s.users[r.writers[0]].User, Payload: &core.Edited{Message: r.root, Body: s.texts.Text(room)}})
+		return b.append(&engine.Event{Kind: engine.KindEdited, Room: r.id, User: s.users[r.writers[0]].User, Payload: &engine.Edited{Message: r.root, Body: s.texts.Text(room)}})
 	}
 	return nil
 }

@@ -4,23 +4,23 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // batch appends events to the store while no engine is open. An engine would read most of them again, to
 // prepare notices that nobody receives.
 type batch struct {
 	s   *seeder
-	tx  core.Tx
+	tx  engine.Tx
 	seq uint64
 }
 
-func (b *batch) stamp() core.Stamp {
-	b.s.newest = max(b.s.newest+1, core.StampAt(b.s.now()))
+func (b *batch) stamp() engine.Stamp {
+	b.s.newest = max(b.s.newest+1, engine.StampAt(b.s.now()))
 	return b.s.newest
 }
 
-func (b *batch) append(e *core.Event) (err error) {
+func (b *batch) append(e *engine.Event) (err error) {
 	if e.Stamp == 0 {
 		e.Stamp = b.stamp()
 	}

@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/tools/company"
@@ -46,7 +46,7 @@ func (s *seeder) addHistory(ctx context.Context) error {
 // post adds a message. The second one of a room is a reply, so that every room has a thread.
 func (s *seeder) post(b *batch, room int) error {
 	r, listed, stamp := &s.rooms[room], &s.Rooms[room], b.stamp()
-	id, p := core.MakeID(stamp, s.store.Origin()), &core.Posted{Body: s.texts.Text(room)}
+	id, p := engine.MakeID(stamp, s.store.Origin()), &engine.Posted{Body: s.texts.Text(room)}
 	switch {
 	case r.root.IsZero():
 		r.root = id
@@ -66,16 +66,16 @@ func (s *seeder) post(b *batch, room int) error {
 		r.root = id
 	}
 	r.last, listed.Last = id, id.String()
-	err := b.append(&core.Event{Stamp: stamp, Kind: core.KindPosted, Room: r.id, User: s.users[s.author(room, !p.ReplyTo.IsZero())].User, Payload: p})
+	err := b.append(&engine.Event{Stamp: stamp, Kind: engine.KindPosted, Room: r.id, User: s.users[s.author(room, !p.ReplyTo.IsZero())].User, Payload: p})
 	if err != nil || !s.percent(12) {
 		return err
 	}
-	return b.append(&core.Event{Kind: core.KindReacted, Room: r.id, User: s.users[s.member(room)].User, Payload: &core.Reacted{Message: id, Emoji: company.Emoji}})
+	return b.append(&engine.Event{Kind: engine.KindReacted, Room: r.id, User: s.users[s.member(room)].User, Payload: &engine.Reacted{Message: id, Emoji: company.Emoji}})
 }
 
-func (s *seeder) mention(p *core.Posted, room int) {
+func (s *seeder) mention(p *engine.Posted, room int) {
 	m := s.member(room)
-	p.Body, p.Mentions = "@"+username(m)+" "+p.Body, []core.ID{s.users[m].User}
+	p.Body, p.Mentions = "@"+username(m)+" "+p.Body, []engine.ID{s.users[m].User}
 }
 
 func (s *seeder) addVotes(ctx context.Context) error {
@@ -87,7 +87,7 @@ func (s *seeder) addVotes(ctx context.Context) error {
 
 func (s *seeder) read(b *batch, room, person int) error {
 	r := s.rooms[room]
-	return b.append(&core.Event{Kind: core.KindRead, Room: r.id, User: s.users[person].User, Payload: &core.Read{Message: r.last}})
+	return b.append(&engine.Event{Kind: engine.KindRead, Room: r.id, User: s.users[person].User, Payload: &engine.Read{Message: r.last}})
 }
 
 // addMarkers has everybody read everything.
@@ -112,15 +112,15 @@ func (s *seeder) addThreadMarkers(ctx context.Context) error {
 		room := s.rooms[i].id
 		roots, err := store.ThreadsIn(room)
 		for _, root := range roots {
-			var last core.ID
+			var last engine.ID
 			users, err1 := store.ThreadUsers(room, root)
-			err = cmp.Or(err, err1, store.LiveReplies(room, root, func(r core.Reply) bool { last = r.ID; return false }))
+			err = cmp.Or(err, err1, store.LiveReplies(room, root, func(r engine.Reply) bool { last = r.ID; return false }))
 			if r := &s.Rooms[i]; r.Direct { // both follow all its threads
-				users = []core.ID{s.users[r.Members[0]].User, s.users[r.Members[1]].User}
+				users = []engine.ID{s.users[r.Members[0]].User, s.users[r.Members[1]].User}
 			}
 			for _, user := range users {
-				err = cmp.Or(err, b.append(&core.Event{Kind: core.KindRecordSet, User: user,
-					Payload: &core.RecordSet{Type: core.RecordThreadRead, Key: room.String() + "/" + root.String(), Value: `"` + last.String() + `"`}}))
+				err = cmp.Or(err, b.append(&engine.Event{Kind: engine.KindRecordSet, User: user,
+					Payload: &engine.RecordSet{Type: engine.RecordThreadRead, Key: room.String() + "/" + root.String(), Value: `"` + last.String() + `"`}}))
 			}
 		}
 		return err

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/klatch-chat/klatch/bench/corpus"
-	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -84,19 +84,19 @@ type seeder struct {
 	aged
 	age            company.Age
 	ago            time.Duration // how far the clock is behind
-	newest         core.Stamp
+	newest         engine.Stamp
 	store          *storage.Store
 	size, messages int
 	rng            *rand.Rand
 	texts          *corpus.Corpus
-	engine         *core.Engine
-	users          []*core.Identity // as People
-	rooms          []room           // as Rooms
-	votes          []feature.Call   // still to be cast
+	engine         *engine.Engine
+	users          []*engine.Identity // as People
+	rooms          []room             // as Rooms
+	votes          []feature.Call     // still to be cast
 }
 
 type room struct {
-	id, last, root core.ID
+	id, last, root engine.ID
 	writers        []int // in the thread of root, its author first
 	conversations  int
 }
@@ -140,7 +140,7 @@ func inOrder(ctx context.Context, steps ...step) error {
 // withEngine returns a step that opens an engine for some steps.
 func (s *seeder) withEngine(steps ...step) step {
 	return func(ctx context.Context) (err error) {
-		s.engine, err = core.Open(core.Config{Store: s.store, Now: s.now, TokenLifetime: 10 * 365 * 24 * time.Hour, Password: password.Cost{MemoryKiB: 8, Passes: 1, Lanes: 1}})
+		s.engine, err = engine.Open(engine.Config{Store: s.store, Now: s.now, TokenLifetime: 10 * 365 * 24 * time.Hour, Password: password.Cost{MemoryKiB: 8, Passes: 1, Lanes: 1}})
 		if err != nil {
 			return err
 		}
@@ -161,9 +161,9 @@ func concurrently(n int, write func(i int) error) error {
 }
 
 // batches calls add n times in order, with so many calls in each commit.
-func (s *seeder) batches(ctx context.Context, n, each int, add func(b *core.Batch, i int) error) (err error) {
+func (s *seeder) batches(ctx context.Context, n, each int, add func(b *engine.Batch, i int) error) (err error) {
 	for from := 0; from < n && err == nil; from += each {
-		_, err = s.engine.Write(ctx, func(b *core.Batch) (err error) {
+		_, err = s.engine.Write(ctx, func(b *engine.Batch) (err error) {
 			for i := from; i < min(n, from+each) && err == nil; i++ {
 				err = add(b, i)
 			}
@@ -184,7 +184,7 @@ func username(person int) string { return fmt.Sprint("person", person) }
 
 func (s *seeder) addPeople(ctx context.Context) error {
 	n := s.size + company.Outsiders
-	s.People, s.users = make([]company.Person, n), make([]*core.Identity, n)
+	s.People, s.users = make([]company.Person, n), make([]*engine.Identity, n)
 	return concurrently(n, func(i int) error {
 		u, token, _, err := accounts.Register(ctx, s.engine, accounts.Registering{Username: username(i), DisplayName: fmt.Sprint("Person ", i), Password: cryptorand.Text()})
 		if err == nil {
@@ -217,18 +217,18 @@ func (s *seeder) addRooms(ctx context.Context) error {
 		s.planAgedRooms()
 	}
 	s.rooms = make([]room, len(s.Rooms))
-	return s.batches(ctx, len(s.Rooms), 100, func(b *core.Batch, i int) error {
+	return s.batches(ctx, len(s.Rooms), 100, func(b *engine.Batch, i int) error {
 		if s.Rooms[i].Direct {
 			return s.addDirect(b, i)
 		}
 		stamp, r := b.Stamp(), &s.Rooms[i]
 		id, owner := b.Id(stamp), s.users[r.Members[0]].User
 		s.rooms[i].id, r.ID = id, id.String()
-		err := b.Append(&core.Event{Stamp: stamp, Kind: core.KindRoomCreated, Room: id, User: owner,
-			Payload: &core.RoomCreated{Name: fmt.Sprint("room-", i), Private: s.age != "" && i%privateEvery == 1, Members: []core.MemberRole{{User: owner, Role: core.RoleOwner}}}})
+		err := b.Append(&engine.Event{Stamp: stamp, Kind: engine.KindRoomCreated, Room: id, User: owner,
+			Payload: &engine.RoomCreated{Name: fmt.Sprint("room-", i), Private: s.age != "" && i%privateEvery == 1, Members: []engine.MemberRole{{User: owner, Role: engine.RoleOwner}}}})
 		for _, m := range r.Members[1:] {
 			if err == nil {
-				err = b.Join(id, s.users[m].User, core.RoleMember, s.users[m].User)
+				err = b.Join(id, s.users[m].User, engine.RoleMember, s.users[m].User)
 			}
 		}
 		return err
@@ -241,7 +241,7 @@ func (s *seeder) addGroups(ctx context.Context) error {
 		for k := range min(groupSize, s.size) {
 			change.Add = append(change.Add, s.People[(i*groupSize+k)%s.size].ID)
 		}
-		return operate(ctx, groups.Feature, "adminSetGroup", &feature.Call{Engine: s.engine, Who: core.TheOperator, Admin: true, Audit: func(any) {}}, change)
+		return operate(ctx, groups.Feature, "adminSetGroup", &feature.Call{Engine: s.engine, Who: engine.TheOperator, Admin: true, Audit: func(any) {}}, change)
 	})
 }
 

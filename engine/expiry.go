@@ -1,0 +1,97 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"strings"
+)
+
+// Messages expire by an event, never by a node's clock: see Expired. When to write one is for the
+// caller to decide.
+
+const (
+	// RecordHold is the type of the server's records that put a room on hold. The key is the room's
+	// ID. Nothing of such a room expires or is erased.
+	RecordHold = "room.hold"
+	// RecordErasure begins the types of the records that order an erasure or report on one.
+	RecordErasure = "erasure."
+)
+
+// expiryStep is how many messages one event removes, as a rule. All posts wait for that.
+const expiryStep = 32
+
+// ExpiryStep is the next step in which old messages of a room expire.
+type ExpiryStep struct {
+	Expired
+	Messages int
+}
+
+var (
+	errNoExpiry = &Error{Code: CodeConflict, Message: "messages cannot expire in store format 1: switch to format 2 first"}
+	errOnHold   = &Error{Code: CodeConflict, Message: "the room is on hold: release it first"}
+)
+
+// EnableExpiry switches the stores of all nodes to format 2, which older versions cannot open. The
+// caller must make sure that every member of the cluster supports it.
+func (e *Engine) EnableExpiry(ctx context.Context) (Receipt, error) {
+	if e.store.Format() == 0 {
+		return Receipt{}, errors.New("the store does not support expiry")
+	}
+	if e.store.Format() > 1 {
+		return e.Settled(ctx)
+	}
+	return e.Write(ctx, func(b *Batch) error { return b.Append(&Event{Kind: KindExpired, Payload: &Expired{}}) })
+}
+
+// Expire removes the oldest messages of a room that were posted before a time, on every node. If more
+// is true, others are left for the next call. It works on deleted rooms too.
+func (e *Engine) Expire(ctx context.Context, room ID, before Time) (removed int, more bool, err error) {
+	if e.store.Format() < 2 {
+		return 0, false, errNoExpiry
+	}
+	step, err := e.store.NextExpiry(room, MakeID(min(StampAt(before.Std()), e.clock.Next()), 0), expiryStep)
+	if err != nil || step.Messages == 0 {
+		return 0, false, err
+	}
+	_, err = e.Write(ctx, func(b *Batch) error {
+		if _, err := b.Tx.Record(ID{}, ID{}, RecordHold, room.String()); !errors.Is(err, ErrNotFound) {
+			return FirstError(err, errOnHold)
+		}
+		return b.Append(&Event{Kind: KindExpired, Room: room, Payload: &step.Expired})
+	})
+	if err != nil {
+		return 0, false, err
+	}
+	return step.Messages, step.More, nil
+}
+
+// hasExpired reports whether a message is known to have expired.
+func hasExpired(from FullStore, room, message ID) bool {
+	before, err := from.ExpiredBefore(room)
+	return err == nil && message.Compare(before) < 0
+}
+
+// ThreadRoot returns the first message of a thread. One that has expired counts as deleted while it
+// has replies.
+func (e *Engine) ThreadRoot(room, id, reader ID) (Message, error) {
+	m, err := e.store.Message(room, id, reader)
+	if !errors.Is(err, ErrNotFound) || !hasExpired(e.store, room, id) {
+		return m, err
+	}
+	replies, failed := e.store.Replies(room, id, Range{Limit: 1}, ID{})
+	if failed != nil || len(replies.Items) == 0 {
+		return m, FirstError(failed, err)
+	}
+	return Message{ID: id, Room: room, At: id.Time(), Deleted: true}, nil
+}
+
+// ErasedName returns what erasure leaves of a deleted room's name: "~" and a hash. It still keeps the
+// name from leading to another room unnoticed. No name that users choose has a "~".
+func ErasedName(name string) string {
+	if hash, ok := strings.CutPrefix(name, "~"); ok {
+		if id, err := ParseID(hash); err == nil {
+			return "~" + id.String()
+		}
+	}
+	return "~" + DerivedID("name", name).String()
+}

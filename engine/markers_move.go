@@ -1,0 +1,29 @@
+package engine
+
+import "context"
+
+// MarkRead moves the caller's read marker forward to a message. It never moves backwards. It also
+// reads the messages up to that one which the caller has marked as unread.
+func (e *Engine) MarkRead(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
+	return e.MoveMarker(ctx, who, room, id, false)
+}
+
+// MoveMarker is MarkRead. With keepMark, what the caller has marked as unread stays so.
+func (e *Engine) MoveMarker(ctx context.Context, who *Identity, room, id ID, keepMark bool) (Receipt, error) {
+	if _, _, err := e.Enter(who, room, ActSignal); err != nil {
+		return Receipt{}, err
+	}
+	if _, err := e.store.Message(room, id, ID{}); err != nil {
+		return Receipt{}, err
+	}
+	return e.Write(ctx, func(b *Batch) error {
+		marker, err := b.k.store.Marker(room, who.User)
+		if err == nil && !keepMark {
+			err = b.advanceMark(room, who.User, id, marker)
+		}
+		if err != nil || marker.Compare(id) >= 0 {
+			return err
+		}
+		return b.Append(&Event{Kind: KindRead, Room: room, User: who.User, Payload: &Read{Message: id}})
+	})
+}
