@@ -8,7 +8,7 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG VERSION=
-RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/klatch-chat/klatch/cli/version.linked=$VERSION" -o /klatch ./cli/klatch
+RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked=$VERSION" -o /klatch ./cli/klatch
 RUN install -d -m 0700 /data
 
 FROM scratch

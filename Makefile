@@ -4,7 +4,7 @@ SHELL := bash
 .DEFAULT_GOAL := build
 
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null)
-LDFLAGS := -s -w -X github.com/klatch-chat/klatch/cli/version.linked=$(VERSION)
+LDFLAGS := -s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked=$(VERSION)
 
 # Without cgo the binary is static, and starts on any Linux whatever its C library.
 # Pebble then keeps its block cache in the Go heap. Tests and linters use the same
@@ -39,12 +39,12 @@ build:
 # those that wait most start first. They share the CPU, so Go's default timeout would not suit a slow machine.
 test: build
 	@TEST_KLATCH_BINARY="$(CURDIR)/bin/klatch" $(GO) test -short -vet=off -p 6 -timeout 30m $(TESTFLAGS) \
-		./cli/e2e ./cluster ./engine/socket ./engine/realtime ./cli/node ./engine/socketio/engineio ./storage ./...
+		./cli/e2e ./cluster ./engine/socket ./engine/realtime ./internal/node ./engine/socketio/engineio ./storage ./...
 
 # The pages of docs that are made of the code; a test fails when they are stale.
 docs:
 	@$(GO) test ./engine/api ./engine/realtime -run 'DocsAreGenerated|I9Permissions' -docs.update
-	$(GO) test ./internal/tools/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
+	$(GO) test ./internal/tools/schema ./cli ./internal/node -run DocsAreGenerated -docs.update
 
 # Installs the missing tools of the checks.
 setup:

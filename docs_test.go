@@ -142,7 +142,7 @@ func TestReleasedLinks(t *testing.T) {
 
 // The package comment of a large flat package maps its files. The map has every file, and no other names.
 func TestFileMaps(t *testing.T) {
-	for _, dir := range []string{"engine", "storage", "cluster", "bench", "cli/node"} {
+	for _, dir := range []string{"engine", "storage", "cluster", "bench", "internal/node"} {
 		comment, err := os.ReadFile(dir + "/doc.go")
 		if err != nil {
 			t.Fatal(err)

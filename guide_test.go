@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 

@@ -27,8 +27,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/klatch-chat/klatch/cli/node"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/node"
 )
 
 // Config configures a Chat. Every field is optional.

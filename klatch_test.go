@@ -18,8 +18,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/klatch-chat/klatch"
-	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/storage"
 )
 

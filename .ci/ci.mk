@@ -62,7 +62,7 @@ test-e2e: tools have-releases
 	@$(TEST) -parallel 4 $(E2E) $(TESTFLAGS)
 
 # The short tests of the packages whose goroutines share the most state. check-race has the others.
-CONCURRENT := ./cluster ./cli/node ./storage ./engine/realtime ./engine/api ./engine ./engine/socket
+CONCURRENT := ./cluster ./internal/node ./storage ./engine/realtime ./engine/api ./engine ./engine/socket
 
 test-race: setup build
 	@$(RACE) -short -p 3 $(CONCURRENT) $(TESTFLAGS)

@@ -29,7 +29,7 @@ check-growth:
 
 # What each route costs in a store of a million messages, by Pebble's own counters.
 check-queries:
-	@$(TEST) ./cli/node -run TestQueryCosts -queries.rooms 1000 -queries.messages 1000000 -v
+	@$(TEST) ./internal/node -run TestQueryCosts -queries.rooms 1000 -queries.messages 1000000 -v
 
 check-history:
 	@$(TEST) ./storage -run TestDeepHistory -storage.deep 1000000 -v
@@ -43,7 +43,7 @@ check-store:
 
 # A restore from the continuous backup.
 check-restore:
-	@$(TEST) ./cli/internal/continuous -run TestRestoreSpeed -continuous.messages 1000000 -v
+	@$(TEST) ./storage/continuous -run TestRestoreSpeed -continuous.messages 1000000 -v
 
 # The speed of an import of a million messages, and kill -9 halfway through one.
 check-import:

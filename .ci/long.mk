@@ -83,12 +83,12 @@ check-model:
 # Random histories on one node and on three, read through every route, frame, webhook and push:
 # nothing deleted appears, and nothing of a blocked user is counted.
 check-observer:
-	@GOGC=400 $(call limited,45) ./cli/node -run TestObserver -observer.seed $(SEED) -observer.histories 10000 -parallel $(if $(SLICE),4,12) -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
+	@GOGC=400 $(call limited,45) ./internal/node -run TestObserver -observer.seed $(SEED) -observer.histories 10000 -parallel $(if $(SLICE),4,12) -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
 
 # Readers through the caches, of one node and of three, against what the uncached
 # path says after each write: a million answers that went the way of the cache.
 check-stale:
-	@$(call limited,45) ./cli/node -run TestI8NeverStale -stale.seed $(SEED) -stale.answers 500000 -v
+	@$(call limited,45) ./internal/node -run TestI8NeverStale -stale.seed $(SEED) -stale.answers 500000 -v
 
 # kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash: build
@@ -104,7 +104,7 @@ check-flips:
 check-backup: tools
 	@$(call limited,20) ./cli/e2e -run TestBackupBucketLostDisk -backup.rounds $(call rounds,2,50) -v | grep -v -e 'was ready in' -e 'drained in'
 	$(call limited,25) ./cli/e2e -run TestBackupBucketOutage -backup.outage $(call seconds,25,10m) -v
-	$(call limited,20) ./cli/internal/continuous -run TestRestoreModel -continuous.histories 200
+	$(call limited,20) ./storage/continuous -run TestRestoreModel -continuous.histories 200
 
 # The tests of buckets, against a real S3 server.
 check-bucket: tools

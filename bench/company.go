@@ -13,8 +13,8 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/klatch-chat/klatch/bench/company"
 	"github.com/klatch-chat/klatch/bench/corpus"
-	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 func init() { company.Play = playCompany }

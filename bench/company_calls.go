@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/klatch-chat/klatch/bench/company"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
-	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 // The first rooms have calls throughout a run. Their participants connect through the nodes to a fake LiveKit,

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 // trackedPost is a post of the run. Its body begins with its number.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 // costActions are in an order in which the read markers of one, which are stored later, mostly fall

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 const longestErasure = 20 * time.Minute

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 const browserConnections = 6 // to one host, in HTTP/1.1

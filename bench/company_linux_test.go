@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/bench/company"
+	"github.com/klatch-chat/klatch/bench/company/seed"
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/internal/tools/company"
-	"github.com/klatch-chat/klatch/internal/tools/company/seed"
 )
 
 func tinyCompany(t *testing.T, age company.Age, people int, page company.Page, phases ...string) *companyRun {

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 // companyMix is what mixPeople people do each second.

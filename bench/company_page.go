@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 const (

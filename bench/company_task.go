@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 // task is an action in progress: it follows the steps of company.Traffic.

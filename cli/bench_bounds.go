@@ -7,7 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/bench"
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // benchBounds are the bounds that a result must keep; otherwise the exit code is 1.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/node"
-	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/internal/tools/company"
-	"github.com/klatch-chat/klatch/internal/tools/company/seed"
+	"github.com/klatch-chat/klatch/bench/company"
+	"github.com/klatch-chat/klatch/bench/company/seed"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node"
 )
 
 func companyCommand() *cli.Command {

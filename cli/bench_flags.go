@@ -10,9 +10,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/bench"
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/internal/secretenv"
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/secretenv"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 // ofScenario is the default of most flags in --help.

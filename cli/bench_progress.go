@@ -2,7 +2,7 @@ package cli
 
 import (
 	"github.com/klatch-chat/klatch/bench"
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // benchProgress returns a bench.Config.Progress that draws a bar, or nil without a

@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/klatch-chat/klatch/bench"
-	"github.com/klatch-chat/klatch/cli/node"
+	"github.com/klatch-chat/klatch/internal/node"
 )
 
 // ownServer is a server that klatch bench starts.

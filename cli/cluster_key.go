@@ -7,8 +7,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 func keyCommand() *cli.Command {

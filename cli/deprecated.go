@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 // Config has all settings of klatch serve.

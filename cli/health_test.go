@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/internal/node/control"
 )
 
 // Problems change neither the output nor the result that probes rely on.

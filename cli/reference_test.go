@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 var updateDocs = flag.Bool("docs.update", false, "write the generated page of docs (make docs)")

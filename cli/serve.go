@@ -7,9 +7,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/node"
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 func serveCommand() *cli.Command {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 func TestServeHelp(t *testing.T) {

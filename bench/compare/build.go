@@ -56,7 +56,7 @@ func buildCommit(ctx context.Context, commit, binary, dir string) error {
 		return err
 	}
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", binary,
-		"-ldflags", "-s -w -X github.com/klatch-chat/klatch/cli/version.linked="+commit, "./cli/klatch")
+		"-ldflags", "-s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked="+commit, "./cli/klatch")
 	build.Dir, build.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
 	for _, cmd := range []*exec.Cmd{
 		exec.CommandContext(ctx, "git", "archive", "-o", dir+".tar", commit),

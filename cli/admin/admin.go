@@ -6,7 +6,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // Command returns klatch admin.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/internal/secretenv"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/features/calls"
+	"github.com/klatch-chat/klatch/internal/lib/secretenv"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 const (

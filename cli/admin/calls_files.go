@@ -15,7 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/klatch-chat/klatch/cli/internal/secretenv"
+	"github.com/klatch-chat/klatch/internal/lib/secretenv"
 )
 
 // writeFiles configures the units of docs/systemd. If only the first file gets written, a repetition finds the

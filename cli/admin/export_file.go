@@ -8,8 +8,8 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/internal/node/config"
+	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 

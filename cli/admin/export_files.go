@@ -17,9 +17,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/node/config"
+	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // declared reserves a place in the help for a command or group that a feature declares.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/control"
 )
 
 // printOutput sends the request of a declared command, and prints the response as a table, as fields,

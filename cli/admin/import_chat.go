@@ -14,10 +14,6 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/internal/secretenv"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/importer"
@@ -28,6 +24,10 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/importer/slack"
 	"github.com/klatch-chat/klatch/internal/features/importer/tables"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/secretenv"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/config"
+	"github.com/klatch-chat/klatch/internal/node/control"
 )
 
 // chatFlags are the flags of import that apply only to exports of other chats.

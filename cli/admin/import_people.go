@@ -15,11 +15,11 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/features/importer"
 	"github.com/klatch-chat/klatch/internal/features/importer/people"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/control"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/features/importer/archive"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/importer/tables"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 	"github.com/klatch-chat/klatch/internal/lib/timezone"
 )
 

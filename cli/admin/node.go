@@ -13,12 +13,12 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/version"
+	"github.com/klatch-chat/klatch/internal/node/control"
 )
 
 // adminNode is the node that a command asks, through its control socket or through its URL

@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/control"
 )
 
 // warnOfOlderMembers follows every change, because any may be one that an older node does not enforce.

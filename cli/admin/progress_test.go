@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 	"github.com/klatch-chat/klatch/storage"
 )
 

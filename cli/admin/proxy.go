@@ -5,9 +5,9 @@ import (
 	"os"
 	"strings"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/internal/secretenv"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/secretenv"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 // outboundProxy returns the proxy that a node would take from this environment, for the commands that

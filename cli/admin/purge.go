@@ -8,9 +8,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // purgeRequest is one step of a purge: the messages, and where to continue.

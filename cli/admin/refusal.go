@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // passing reports whether the node has done nothing and the same request may work soon.

@@ -12,15 +12,15 @@ import (
 	"github.com/urfave/cli/v2"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/internal/continuous"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/internal/restore/rewindmark"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
+	"github.com/klatch-chat/klatch/storage/continuous"
 )
 
 func restoreCommand() *cli.Command {

@@ -12,11 +12,11 @@ import (
 	"github.com/urfave/cli/v2"
 	timerate "golang.org/x/time/rate"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/internal/continuous"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/storage/backup"
+	"github.com/klatch-chat/klatch/storage/continuous"
 )
 
 // isBucket reports whether a backup is named by a URL.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // prepare names everybody who gains access, and asks if somebody is at the terminal. Scripts only get the

@@ -12,8 +12,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 const formatWarning = "change the store of every node to format 2, which older versions of klatch cannot open (those before v0.3.0; only a backup from before leads back)"

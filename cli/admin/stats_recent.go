@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // writeRecent prints the last minute, unless the node is too old to report it. No line begins like one of

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // statsRates are the changes between two moments.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // accountChange is a change of an account; nil fields stay as they are.

@@ -3,7 +3,7 @@ package admin
 import (
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 func sessionsOf(user string) target { return resource("user", user).part("sessions") }

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
 // screenView redraws the statistics on the terminal's alternate screen, so that the former

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cli"
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cli"
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/node/control"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 

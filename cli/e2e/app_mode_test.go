@@ -11,8 +11,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // appUser returns a client with a token of the group's backend. It leaves out claims that are nil.

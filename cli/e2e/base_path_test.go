@@ -12,7 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // TestUnderPath uses klatch at /chat/ behind nginx, in a browser and by programs: with the

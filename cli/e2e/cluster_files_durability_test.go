@@ -15,11 +15,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // postedFiles maps the URLs of files to their contents.

@@ -12,11 +12,11 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // fillableDisk reports no free space while full is set.

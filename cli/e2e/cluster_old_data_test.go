@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 

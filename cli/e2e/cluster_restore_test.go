@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/lxzan/gws"
 	"golang.org/x/sys/unix"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv/released"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage/backup"
 )

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/cli/node"
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/node"
+	"github.com/klatch-chat/klatch/internal/node/config"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 

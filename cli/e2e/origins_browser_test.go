@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // postFiles posts a picture and a video into a new private room, and returns their attachments.

@@ -13,9 +13,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/admin"
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // pageID stands in docs/reference/commands.md and in examples for an id that a list has shown.

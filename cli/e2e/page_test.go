@@ -3,7 +3,7 @@ package e2e_test
 import (
 	"testing"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // openPage shows the web client in a real browser, and goes into a public room as a new person.

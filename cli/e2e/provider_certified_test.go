@@ -18,9 +18,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // installCertified returns a directory for startCertified.

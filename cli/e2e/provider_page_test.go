@@ -11,8 +11,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/pquerna/otp/totp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 var providerShots = flag.String("provider.shots", "", "a directory for screenshots of the page's parts for the identity provider")

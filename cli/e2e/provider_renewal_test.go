@@ -6,7 +6,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // Without refresh checks, a session from single sign-on is not renewed. Its page leads to the provider

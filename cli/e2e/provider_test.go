@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/oidc"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // startProvider runs the OpenID Provider of the folder provider, which has the users test-user2

@@ -13,9 +13,9 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // apacheFile is a configuration of Debian's Apache around a virtual host. Apache ignores User unless

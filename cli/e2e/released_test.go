@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // TestReleasedData starts a node in a data directory that the first released version has written:

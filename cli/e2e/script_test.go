@@ -17,8 +17,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cli"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 func TestMain(m *testing.M) {

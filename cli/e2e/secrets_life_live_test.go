@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // webSockets say hello, post and break the rules.

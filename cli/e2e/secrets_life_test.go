@@ -20,7 +20,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // inWidget is a script: the first element of the page's widget that matches a selector and contains a text.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 var shopShots = flag.String("shop.shots", "", "a directory for screenshots of the example shop")

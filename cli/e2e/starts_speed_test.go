@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/bench/company"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/tools/company"
 )
 
 var (

@@ -14,7 +14,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // textPieces are what deceives or commands where it is not expected.

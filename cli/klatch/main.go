@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/klatch-chat/klatch/cli"
-	_ "github.com/klatch-chat/klatch/cli/internal/timerslack"
+	_ "github.com/klatch-chat/klatch/internal/lib/timerslack"
 )
 
 func main() {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 // With the build tag nemesis, klatch can have a wrong clock, and a slow or full disk. The

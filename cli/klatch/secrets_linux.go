@@ -4,7 +4,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 // hideSecrets starts the binary again if its arguments have secrets, which every user of the machine

@@ -47,7 +47,7 @@ for target in ${PLATFORMS:-linux/amd64 linux/arm64 darwin/amd64 darwin/arm64}; d
 	name=klatch-$version-$os-$arch
 	mkdir "$work/$name"
 	CGO_ENABLED=0 GOOS=$os GOARCH=$arch go build -trimpath -o "$work/$name/" \
-		-ldflags "-s -w -X github.com/klatch-chat/klatch/cli/version.linked=$version" ./cli/klatch
+		-ldflags "-s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked=$version" ./cli/klatch
 	cp LICENSE "$work/NOTICES" "$work/$name/"
 	[ "$os" != linux ] || cp -r docs/systemd "$work/$name/"
 	tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -C "$work" -c "$name" |

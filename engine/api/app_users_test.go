@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 func walkAppUsers(t *testing.T, n *node, ann caller) {

@@ -106,7 +106,7 @@ func walkFactors(t *testing.T, admin caller) {
 	admin.do("PUT", "/admin/two-factor", texts{"required_of": "nobody"}).want(200)
 }
 
-// cli/node has the sockets, and cli/e2e the earlier releases.
+// internal/node has the sockets, and cli/e2e the earlier releases.
 func TestEveryWayInAsksForTheFactor(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.Provider = somebody{} })

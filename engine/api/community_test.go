@@ -13,10 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 func TestManifestHasNameAndLogo(t *testing.T) {

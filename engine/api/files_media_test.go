@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 func sampleImage(t *testing.T, name string) []byte {

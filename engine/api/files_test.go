@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
 	"github.com/klatch-chat/klatch/internal/testenv/calltest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv/previewtest"
 )
 

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
@@ -21,6 +20,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
@@ -22,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 func (r *raw) get(paths ...string) (responses []fields) {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 // growingReads are the calls that may read in proportion to the company, and why.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 func TestMain(m *testing.M) {

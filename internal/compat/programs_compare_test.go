@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/released"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // wrongResults says why a line that a program prints with a release's library was wrong.

@@ -17,8 +17,8 @@ import (
 
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/released"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // examples has a user for each directory of docs/examples. The releases' own tests of them take minutes.

@@ -3,7 +3,7 @@ package e2e_test
 import (
 	"testing"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 func TestAdministratorRecoversAnAccount(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // findsProblems presses a button of the section for calls, and compares the problems in the list that it fills.

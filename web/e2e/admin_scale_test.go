@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/storage"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 var scaleAccounts = flag.Int("admin.accounts", 0, "run TestAdminLists with this many accounts, as many direct rooms, and a tenth as many bans and named rooms")

@@ -3,7 +3,7 @@ package e2e_test
 import (
 	"testing"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 func TestStopButton(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/image/tiff"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 func tempFile(t *testing.T, name string, content []byte) string {

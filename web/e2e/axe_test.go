@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // axe is the accessibility checker, as npm ci installs it.

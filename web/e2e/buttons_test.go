@@ -12,7 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // startBot runs a bot with the command /order, and returns the id of its message with buttons. The first

@@ -11,9 +11,9 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/web"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 const headerCallButton = `document.querySelector("[data-testid=call-button]")`

@@ -7,8 +7,8 @@ import (
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // A call rings for 45 seconds, so these tests open their pages first, and do little during each ring.

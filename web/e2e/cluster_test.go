@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 const (

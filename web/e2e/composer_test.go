@@ -9,7 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 const lastBody = `document.querySelector("[data-testid=message]:last-child[data-state=sent] [data-testid=body]")`

@@ -10,7 +10,7 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // repeated returns about size bytes of a pattern, with a new number for the # of each copy.

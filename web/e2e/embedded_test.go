@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	embedding "github.com/klatch-chat/klatch"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // TestEmbedded opens the page of a program that has its own session cookie and a hook.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // stored is a script: all text in localStorage, in IndexedDB, and in the browser's HTTP cache of the

@@ -3,7 +3,7 @@ package e2e_test
 import (
 	"testing"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // TestFirefox goes the way that everybody goes, in Firefox: sign up, make a

@@ -7,7 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // TestImportedThread: a page that is open during an import shows the history, finds a reply in it, and opens its thread.

@@ -8,8 +8,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // TestLiveKitCheck: the command and the test call report a wrong secret, a wrong address and each closed port.

@@ -14,9 +14,9 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // make check-calls runs the tests whose names begin with TestLiveKit. They use fixed ports, so none is parallel.

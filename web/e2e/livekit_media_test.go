@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // iceServers is a script that counts STUN and TURN servers. The browsers resolve no names, so the firewall

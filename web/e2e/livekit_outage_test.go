@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // TestLiveKitOutlivesKlatch stops klatch for a minute. The audio continues, also when signalling resumes.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // revocationLimit is how long media may outlast a right.

@@ -12,8 +12,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // sideBySide is how many tests run at a time at the most. Two share a processor,

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // botMessages are a model's answer, a report of CI and an Arabic answer, with ´ for a backtick.

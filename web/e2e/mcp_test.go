@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // startBehindProxy returns a node, and its URL at a proxy that removes a path and replaces Host.

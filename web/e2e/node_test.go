@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // patience is how long a condition may take to come true on a busy machine.

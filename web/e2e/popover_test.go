@@ -3,7 +3,7 @@ package e2e_test
 import (
 	"testing"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // TestMessageMenu reacts with one click, and uses the menu of a message with the keyboard.

@@ -15,8 +15,8 @@ import (
 	"github.com/chromedp/cdproto/serviceworker"
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // loopbackPushManager subscribes as the device that the test has put into localStorage.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/released"
 	"github.com/klatch-chat/klatch/web"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // releasedPage returns the built page of a release.

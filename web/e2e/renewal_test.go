@@ -9,8 +9,8 @@ import (
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 const (

@@ -12,10 +12,10 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/bench/company"
+	"github.com/klatch-chat/klatch/bench/company/seed"
 	"github.com/klatch-chat/klatch/engine/client"
-	"github.com/klatch-chat/klatch/internal/tools/company"
-	"github.com/klatch-chat/klatch/internal/tools/company/seed"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // recordTraffic lists the page's requests and frames in the notation of company.Traffic. The page is

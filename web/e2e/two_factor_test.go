@@ -8,7 +8,7 @@ import (
 	"github.com/chromedp/cdproto/webauthn"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // oathtool returns the code that an authenticator app shows at a time such as "now".

@@ -13,8 +13,8 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // noteFrames counts the frames that a page sends, by type, and notes when it last postponed.

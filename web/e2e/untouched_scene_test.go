@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/tools/company"
+	"github.com/klatch-chat/klatch/bench/company"
 )
 
 // scene is a room in which others act while bob only looks.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/web"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // hasFetched waits until the window has all scripts that match a pattern, apart from translations.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/web"
-	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // manifest keeps its name in every build, for pages that are installed.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 )
 
 // TestFirstWeek lives a founder's first week in the page alone, on a desktop and on a phone.

@@ -14,8 +14,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/klatch-chat/klatch/cli/nodetest"
-	"github.com/klatch-chat/klatch/web/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
+	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 )
 
 const hostSecret = "the secret that the host signs its tokens with"

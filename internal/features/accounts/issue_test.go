@@ -21,7 +21,7 @@ func TestSessionsHaveOneSource(t *testing.T) {
 		"twofactor/change.go": ".RenewSession(",
 	}
 	got, pattern := map[string]string{}, regexp.MustCompile(`uncheckedSession\(|UseSession|\.RedeemTicket\(|\.RenewSession\(`)
-	for _, dir := range []string{"..", "../../../engine", "../../../cli/node"} {
+	for _, dir := range []string{"..", "../../../engine", "../../../internal/node"} {
 		err := fs.WalkDir(os.DirFS(dir), ".", func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err

@@ -1,5 +1,5 @@
 // Package providers signs people in by an identity provider, links their accounts to it, and ends the access of
-// people who have left. Package cli/oidc speaks the protocol.
+// people who have left. Package internal/lib/oidc speaks the protocol.
 //
 // # Data flow
 //

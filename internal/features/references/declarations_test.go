@@ -93,7 +93,7 @@ func sources(t *testing.T, folders ...string) map[string]string {
 func TestDeclarationsAreListed(t *testing.T) {
 	literal := regexp.MustCompile(`(?:RecordType\[[][\w.{}]+\]| Type)\{(?: //.*)?\s*Name: (?:"([^"]+)"[,}])?|RecordSet\{Type: "([^"]+)"`)
 	all, literals := features.Records(), 0
-	for name, text := range sources(t, "engine", "internal/lifecycle", "internal/feature", "internal/features", "engine/api", "engine/realtime", "cli") {
+	for name, text := range sources(t, "engine", "internal/lifecycle", "internal/feature", "internal/features", "internal/node", "cli") {
 		if strings.HasPrefix(name, "internal/features/references/") {
 			continue
 		}

@@ -18,10 +18,10 @@ import (
 
 	"github.com/klatch-chat/klatch"
 	"github.com/klatch-chat/klatch/cli/admin"
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/lib/terminal"
 	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 

@@ -26,7 +26,7 @@ func (p *latePeers) Latest(context.Context) (engine.Position, bool) {
 	return engine.Position{}, p.answer()
 }
 
-// TestFactorsAcrossNodes of cli/node has real nodes, but leaves the order to chance.
+// TestFactorsAcrossNodes of internal/node has real nodes, but leaves the order to chance.
 func TestSimultaneousAttempts(t *testing.T) {
 	for name, tt := range map[string]struct {
 		theirs []string // what a peer's attempts have spent

@@ -1,4 +1,4 @@
-// Run by cli/node: an unmodified emitter and server reach the clients of two klatch nodes.
+// Run by internal/node: an unmodified emitter and server reach the clients of two klatch nodes.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
