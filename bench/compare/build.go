@@ -55,8 +55,10 @@ func buildCommit(ctx context.Context, commit, binary, dir string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", binary,
-		"-ldflags", "-s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked="+commit, "./cli/klatch")
+	// A commit has one of the two variables, and the linker ignores the other.
+	flags := "-s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked=" + commit +
+		" -X github.com/klatch-chat/klatch/cli/version.linked=" + commit
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", binary, "-ldflags", flags, "./cli/klatch")
 	build.Dir, build.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
 	for _, cmd := range []*exec.Cmd{
 		exec.CommandContext(ctx, "git", "archive", "-o", dir+".tar", commit),
