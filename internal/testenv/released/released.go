@@ -26,6 +26,7 @@ var All = []Release{
 	{"v0.4.0", "b0c9ff5f"},
 	{"v0.5.0", "8188ec70"},
 	{"v0.6.0", "70a64fc3"},
+	{"v0.7.0", "0fdb289f"},
 }
 
 // Selected returns the releases in TEST_RELEASES: "all", or versions or commits separated by commas.
