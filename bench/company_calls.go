@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/bench/company"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
@@ -101,10 +102,8 @@ func (p *webPage) attend(ctx context.Context, room string, conn io.ReadCloser, r
 			}
 			cancel()
 		}
-		select {
-		case <-ctx.Done():
+		if retry.Sleep(ctx, absence/2+rand.N(absence)) != nil {
 			return
-		case <-time.After(absence/2 + rand.N(absence)):
 		}
 		var err error
 		restarting := r.restarting.Load()

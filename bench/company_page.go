@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/bench/company"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -149,8 +150,7 @@ func (p *webPage) onceLive(at int64, f func(at int64)) {
 
 // disconnected reconnects as web/client/src/transport/backoff.ts does. Posts without an ack are sent again.
 func (p *webPage) disconnected() {
-	most := min(30*time.Second, 500*time.Millisecond<<min(p.attempt, 16))
-	delay := p.hint + most/2 + rand.N(most/2)
+	delay := p.hint + retry.Jitter(retry.Nth(p.attempt, 500*time.Millisecond, 30*time.Second))
 	if p.live {
 		p.opening = &task{action: company.Reconnect, at: p.run.since() + int64(delay)}
 		p.run.running.Add(1)
@@ -405,7 +405,7 @@ func (p *webPage) refetchPoll(id string, pause time.Duration) {
 	p.pollBusy = true
 	again := func() {
 		if p.pollBusy = false; p.pollStale {
-			p.refetchPoll(id, min(2*pause, longestPollPause))
+			p.refetchPoll(id, retry.Next(pause, firstPollPause, longestPollPause))
 		}
 	}
 	p.onceLive(p.run.since(), func(at int64) {

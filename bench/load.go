@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // lateAfter is how far behind its schedule a post may start before it counts as late.
@@ -225,10 +227,7 @@ func (r *run) unstall(ctx context.Context, stalled []*Client) {
 	for _, c := range stalled {
 		c.loop.do(func() { c.loop.pause(c, false) })
 	}
-	select {
-	case <-time.After(time.Second):
-	case <-ctx.Done():
-	}
+	retry.Sleep(ctx, time.Second)
 	r.result.StalledCodes = map[uint16]int{}
 	for _, c := range stalled {
 		r.result.StalledCodes[ask(c, func() uint16 {

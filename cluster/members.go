@@ -16,6 +16,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -262,9 +263,9 @@ func (c *Cluster) keepLink(m *member) {
 			return
 		case <-c.ctx.Done():
 			return
-		case <-time.After(wait/2 + rand.N(wait/2)):
+		case <-time.After(retry.Jitter(wait)):
 		}
-		wait = min(2*wait, redialMost)
+		wait = retry.Next(wait, redialLeast, redialMost)
 	}
 }
 
@@ -372,10 +373,8 @@ func (c *Cluster) join(first chan<- struct{}) {
 		if n == 0 {
 			close(first)
 		}
-		select {
-		case <-c.ctx.Done():
+		if retry.Sleep(c.ctx, pause) != nil {
 			return
-		case <-time.After(pause):
 		}
 		pause = min(pause*3/2, rejoinEvery)
 	}

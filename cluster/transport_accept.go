@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/netip"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // acceptAll accepts connections until Shutdown. It never waits for one of them.
@@ -99,11 +101,9 @@ func (t *transport) pause(last time.Duration, err error) (time.Duration, error) 
 	if last == 0 {
 		t.logger.Warn("cluster: error on the cluster port; retrying", "err", err)
 	}
-	wait := min(max(2*last, 5*time.Millisecond), maxAcceptWait)
-	select {
-	case <-time.After(wait):
-		return wait, nil
-	case <-t.live.Done():
+	wait := retry.Next(last, 5*time.Millisecond, maxAcceptWait)
+	if retry.Sleep(t.live, wait) != nil {
 		return 0, net.ErrClosed
 	}
+	return wait, nil
 }

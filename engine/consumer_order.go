@@ -29,7 +29,7 @@ import (
 
 // merger is the state of an ordered consumer.
 type merger struct {
-	retry
+	retryState
 	queues  map[Origin]*entryQueue // of origins with events to handle
 	settled Position               // events whose predecessors have arrived
 	barrier *barrier               // nil: none is open
@@ -76,7 +76,7 @@ func (c *consumer) passInOrder() (more bool) {
 	case errors.Is(err, errUnsettled):
 		return c.openBarrier()
 	case err != nil:
-		c.fail(&c.order.retry, o, err)
+		c.fail(&c.order.retryState, o, err)
 	}
 	return err == nil
 }
@@ -159,7 +159,7 @@ func (c *consumer) handleEntry(o Origin, seq uint64) error {
 		return err
 	}
 	c.moveTo(c.progress(o), seq)
-	c.order.retry = retry{}
+	c.order.retryState = retryState{}
 	c.scheduleCheckpoint()
 	return nil
 }

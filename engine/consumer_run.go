@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -59,11 +60,11 @@ type originProgress struct {
 	seq, saved uint64 // done, and stored
 	inspected  bool   // restored is set
 	restored   bool   // see isRestoredLog
-	retry
+	retryState
 }
 
-// retry is the state of an event that has failed.
-type retry struct {
+// retryState is the state of an event that has failed.
+type retryState struct {
 	backoff time.Duration
 	retryAt time.Time
 }
@@ -207,15 +208,15 @@ func (c *consumer) pass() (more bool) {
 		case errors.Is(err, errNotArrived):
 			p.retryAt = time.Now().Add(consumerTick / 2) // at the next tick
 		default:
-			c.fail(&p.retry, o, err)
+			c.fail(&p.retryState, o, err)
 		}
 	}
 	return more
 }
 
 // fail schedules another attempt for the next event of an origin.
-func (c *consumer) fail(r *retry, o Origin, err error) {
-	r.backoff = min(max(2*r.backoff, consumerTick), consumerBackoff)
+func (c *consumer) fail(r *retryState, o Origin, err error) {
+	r.backoff = retry.Next(r.backoff, consumerTick, consumerBackoff)
 	wait := max(r.backoff, AsError(err).RetryAfter)
 	r.retryAt = time.Now().Add(wait)
 	c.failures.Add(1)

@@ -3,6 +3,8 @@ package engine
 import (
 	"context"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // What a node does by itself and cannot take back follows one rule: more than half of all members have
@@ -44,7 +46,7 @@ func (e *Engine) ReachedMajority(ctx context.Context, r Receipt) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
 	defer cancel()
-	for pause := 5 * time.Millisecond; ; pause *= 2 {
+	for n := 0; ; n++ {
 		asking, stop := context.WithTimeout(ctx, WaitLimit/3) // a peer that hangs must leave time to ask again
 		answers, members := peers.Poll(asking)
 		stop()
@@ -57,9 +59,7 @@ func (e *Engine) ReachedMajority(ctx context.Context, r Receipt) bool {
 		if IsMajority(have, members) || !IsMajority(len(answers)+1, members) {
 			return IsMajority(have, members)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if retry.Sleep(ctx, retry.Nth(n, 5*time.Millisecond, WaitLimit)) != nil {
 			return false
 		}
 	}

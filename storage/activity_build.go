@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // A whole repair of views builds the activity index with the thread index. Later releases need none, but keep no
@@ -80,13 +81,13 @@ func (s *Store) runSteps(ctx context.Context, step func() (complete bool, err er
 		<-s.turn
 		switch {
 		case errors.Is(err, engine.ErrUnavailable):
-			wait(ctx, activityRetry)
+			retry.Sleep(ctx, activityRetry)
 		case err != nil:
 			s.damage.met(err)
 			s.log.Error("damaged data on disk", "path", s.dir, "err", err)
 			return
 		default:
-			wait(ctx, time.Since(start)) // leaves half of the time to the committer
+			retry.Sleep(ctx, time.Since(start)) // leaves half of the time to the committer
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 	"github.com/klatch-chat/klatch/storage/search"
 )
@@ -213,10 +214,10 @@ func (s *Store) removeDamageNote() error {
 // longer pauses.
 func (s *Store) reviewDamage(ctx context.Context) {
 	w := s.damage
-	for pause := firstReview; ctx.Err() == nil; pause = min(2*pause, lastReview) {
+	for pause := firstReview; ctx.Err() == nil; pause = retry.Next(pause, firstReview, lastReview) {
 		err := s.reviewTables(ctx)
 		if w.checkIsDue() {
-			wait(ctx, firstReview) // the reader may be in the middle of a repair
+			retry.Sleep(ctx, firstReview) // the reader may be in the middle of a repair
 			s.checkItself(ctx)
 		}
 		var again <-chan time.Time
@@ -227,7 +228,7 @@ func (s *Store) reviewDamage(ctx context.Context) {
 		case <-ctx.Done():
 		case <-again:
 		case <-w.wake:
-			pause = firstReview / 2
+			pause = 0
 		}
 	}
 }

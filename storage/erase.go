@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Erased is the result of an erasure.
@@ -149,7 +150,7 @@ func (x *eraser) pause(worked time.Time) error {
 		x.seen, x.written = n, time.Now()
 	}
 	if time.Since(x.written) < time.Second {
-		wait(x.ctx, 2*time.Since(worked))
+		retry.Sleep(x.ctx, 2*time.Since(worked))
 	}
 	return x.ctx.Err()
 }

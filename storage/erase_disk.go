@@ -9,6 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Overwriting a key leaves its old value in Pebble's files:
@@ -42,7 +44,7 @@ func (x *eraser) await(done func() (bool, error)) error {
 		}
 		x.progress.total = 0
 		x.progress.at("waiting", 0)
-		wait(x.ctx, erasePoll)
+		retry.Sleep(x.ctx, erasePoll)
 		if err := errors.Join(x.ctx.Err(), x.s.guard.failure()); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -226,22 +227,13 @@ func (x *indexer) run(ctx context.Context) {
 		x.s.damage.met(err)
 		switch {
 		case err != nil:
-			wait(ctx, indexRetry)
+			retry.Sleep(ctx, indexRetry)
 		case !more:
 			select {
 			case <-x.wake:
 			case <-ctx.Done():
 			}
 		}
-	}
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
 	}
 }
 
@@ -281,9 +273,9 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 	}
 	switch advance(); {
 	case postponed && !more:
-		wait(ctx, indexPause)
+		retry.Sleep(ctx, indexPause)
 	case far && x.s.appended.Load() != x.seen.Load():
-		wait(ctx, 2*time.Since(begun)) // leaves the processor to those who post meanwhile
+		retry.Sleep(ctx, 2*time.Since(begun)) // leaves the processor to those who post meanwhile
 	}
 	return more || postponed, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -113,7 +114,7 @@ func (x *indexer) write(ctx context.Context, t *search.Tail, at engine.Position)
 			x.s.log.Warn("could not write the search index; trying again", "err", err)
 			failed = true
 		}
-		if wait(ctx, indexRetry); ctx.Err() != nil {
+		if retry.Sleep(ctx, indexRetry); ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}

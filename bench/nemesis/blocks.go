@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const blocksRoom = "key:blocks"
@@ -37,7 +39,7 @@ func (b *blocker) work(ctx context.Context) {
 		if _, err := b.call(ctx, "blocked", []string{blocksRoom}, roomRequest(http.MethodPost, blocksRoom, "/messages", posts[n%len(posts)]), nil); err == nil {
 			b.rec.h.blockedPosts++
 		}
-		hold(ctx, mentionPause)
+		retry.Sleep(ctx, mentionPause)
 	}
 }
 

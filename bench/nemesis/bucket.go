@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
@@ -23,7 +24,7 @@ func (b *bucket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case f.Trouble == bucketDown:
 		panic(http.ErrAbortHandler) // closes the connection
 	case f.Trouble == bucketSlow:
-		hold(r.Context(), f.Rule.late())
+		retry.Sleep(r.Context(), f.Rule.late())
 	case isWrite(r):
 		_, _ = io.Copy(io.Discard, r.Body)
 		w.WriteHeader(http.StatusInsufficientStorage)
@@ -52,7 +53,7 @@ func (s *strikes) failBucket(ctx context.Context, f Fault) error {
 	}
 	b := s.fleet.brokers
 	b.bucket.fault.Store(&f)
-	hold(ctx, f.For)
+	retry.Sleep(ctx, f.For)
 	if err := s.fleet.each(func(n *node) error { return s.warden.probeFiles(ctx, n, f, shared) }); err != nil {
 		s.warden.unhealthy(f, err)
 	}

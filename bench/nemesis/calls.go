@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
@@ -66,7 +67,7 @@ func (c *conference) join(ctx context.Context, n *node, u *user) error {
 }
 
 func (c *conference) work(ctx context.Context) {
-	for f := c.host.fleet; ctx.Err() == nil; hold(ctx, 2*time.Second) {
+	for f := c.host.fleet; ctx.Err() == nil; retry.Sleep(ctx, 2*time.Second) {
 		// settle reads what these have done.
 		_ = c.join(ctx, f.any(), &c.member)
 		_ = c.put(ctx, f.any(), "/call/restrictions/", "restriction", oneOf("none", "muted", "removed"))

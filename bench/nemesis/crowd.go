@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"sync"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -111,7 +113,7 @@ func (c *crowd) send(ctx context.Context, member int, r request, out any) bool {
 
 func (c *crowd) work(ctx context.Context) {
 	post := map[string]any{"body": "Tea?\n- green\n- black\n- none", "data": map[string]any{"klatch": map[string]string{"poll": "single"}}}
-	for hold(ctx, crowdPause); ctx.Err() == nil; hold(ctx, crowdPause) {
+	for retry.Sleep(ctx, crowdPause); ctx.Err() == nil; retry.Sleep(ctx, crowdPause) {
 		var m struct{ ID string }
 		posted := time.Now()
 		if !c.send(ctx, crowdHost, roomRequest(http.MethodPost, c.room, "/messages", post), &m) {
@@ -124,7 +126,7 @@ func (c *crowd) work(ctx context.Context) {
 			member, r := c.act("/messages/" + m.ID)
 			r.timeout = 2 * crowdPause // the outcome does not matter, and a fault must not slow the crowd
 			c.send(ctx, member, r, nil)
-			hold(ctx, crowdPause)
+			retry.Sleep(ctx, crowdPause)
 		}
 	}
 }

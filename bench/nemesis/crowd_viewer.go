@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // mostFrames bounds how many frames a viewer reads before it cuts its connection.
@@ -45,7 +46,7 @@ func (t totals) setVotes(voters int, votes []int) { t[votesKey] = fmt.Sprint(vot
 
 // work opens one connection after the other, each on a random node.
 func (v *viewer) work(ctx context.Context) {
-	for cursor, most := "", mostFrames; ctx.Err() == nil; hold(ctx, rand.N(3*crowdPause)) {
+	for cursor, most := "", mostFrames; ctx.Err() == nil; retry.Sleep(ctx, rand.N(3*crowdPause)) {
 		v.live.Store(false)
 		cursor = v.read(ctx, cursor, 1+rand.IntN(most))
 		if most = min(2*most, 1<<20); v.live.Load() { // a long replay must reach its end
@@ -73,7 +74,7 @@ func (v *viewer) read(ctx context.Context, cursor string, frames int) string {
 		return cursor
 	}
 	for ctx.Err() == nil && c.Err() == nil {
-		if hold(ctx, rand.N(5*crowdPause)); v.part == restlessViewer {
+		if retry.Sleep(ctx, rand.N(5*crowdPause)); v.part == restlessViewer {
 			_ = c.SetWatch(ctx, v.watch()) // fails with the cut
 		}
 		_, _ = c.Ping(ctx) // brings a checkpoint

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/residue"
 )
 
@@ -125,7 +126,7 @@ func (a *archivist) order(ctx context.Context, n *node) error {
 
 // work makes requests to random nodes until ctx ends. Any may fail during a fault.
 func (a *archivist) work(ctx context.Context, retainFrom time.Duration) {
-	for ; ctx.Err() == nil; hold(ctx, archivePause) {
+	for ; ctx.Err() == nil; retry.Sleep(ctx, archivePause) {
 		switch n, d := a.fleet.any(), rand.IntN(40); {
 		case d == 0:
 			_ = a.order(ctx, n)
@@ -182,7 +183,7 @@ func (a *archivist) killErasing(ctx context.Context, n *node) error {
 		}
 		return err
 	}) == nil {
-		hold(ctx, rand.N(50*time.Millisecond))
+		retry.Sleep(ctx, rand.N(50*time.Millisecond))
 		a.note(func(h *erasureHistory) { h.interrupted++ })
 	}
 	return n.kill()

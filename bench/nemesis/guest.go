@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/pquerna/otp/totp"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // guestPause is long, because each turn costs a password hash.
@@ -78,7 +80,7 @@ func (g *guest) try(ctx context.Context, n *node) {
 }
 
 func (g *guest) work(ctx context.Context) {
-	for ; ctx.Err() == nil; hold(ctx, guestPause) {
+	for ; ctx.Err() == nil; retry.Sleep(ctx, guestPause) {
 		g.try(ctx, g.fleet.any())
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const plannerPause = time.Second
@@ -60,7 +61,7 @@ func (p *planner) work(ctx context.Context) {
 		// settle reads what these have stored.
 		_, _ = send(http.MethodPost, "/admin/groups", map[string]any{"name": "crew", oneOf("add", "add", "remove"): []string{"temp"}})
 		_, _ = send(oneOf(http.MethodPut, http.MethodPut, http.MethodDelete), p.group+"/rooms/"+p.room, nil)
-		hold(ctx, plannerPause)
+		retry.Sleep(ctx, plannerPause)
 	}
 }
 
@@ -72,7 +73,7 @@ func (p *planner) regret(ctx context.Context) {
 		r := request{method: http.MethodPost, path: "/me/later", token: p.token, timeout: 5 * plannerPause,
 			body: map[string]any{"kind": "message", "room": p.room, "body": body, "in_s": 2 + n%3}}
 		_, err := p.fleet.any().must(ctx, r, &item)
-		if hold(ctx, plannerPause); err != nil {
+		if retry.Sleep(ctx, plannerPause); err != nil {
 			continue
 		}
 		if r.method, r.path, r.body = http.MethodDelete, "/me/later/"+item.ID, nil; n%2 == 1 {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 )
 
@@ -50,7 +51,7 @@ func (m *mentioner) work(ctx context.Context) {
 		if i%2 == 0 {
 			_ = m.send(ctx, "away", request{method: http.MethodPost, path: "/me/postpone"}, nil) // earlier releases lack it
 		}
-		hold(ctx, mentionPause)
+		retry.Sleep(ctx, mentionPause)
 	}
 }
 

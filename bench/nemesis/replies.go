@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -49,7 +50,7 @@ func (r *replier) work(ctx context.Context) {
 	for n := 0; ctx.Err() == nil; n++ {
 		r.started = append(r.started, time.Now())
 		r.reply(ctx, n)
-		hold(ctx, replyPause)
+		retry.Sleep(ctx, replyPause)
 	}
 }
 
@@ -73,7 +74,7 @@ func (r *replier) reply(ctx context.Context, n int) {
 		if sent = text; err != nil {
 			sent = ""
 		}
-		hold(ctx, replyPause)
+		retry.Sleep(ctx, replyPause)
 	}
 	if n%abandonEvery == 0 {
 		return

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -26,7 +27,7 @@ func (r *replier) takeOver(ctx context.Context, n int) string {
 	again := roomRequest(http.MethodPost, repliesRoom, "/messages", map[string]any{"body": "", "nonce": fmt.Sprint(n), "stream": true, "writer": "successor"})
 	again.after = first.Position // a node without the first start would store a second one
 	var m struct{ ID string }
-	for ; m.ID == "" && ctx.Err() == nil; hold(ctx, replyPause) {
+	for ; m.ID == "" && ctx.Err() == nil; retry.Sleep(ctx, replyPause) {
 		_, _ = r.call(ctx, replierOf(n), []string{repliesRoom}, again, &m)
 	}
 	if m.ID != first.ID { // a reconnect may have stored the first start twice

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Result is a run and what became of it.
@@ -269,7 +271,7 @@ func (r *run) torment(ctx context.Context) {
 		if done += len(round.faults); failed >= failuresTaken || ctx.Err() != nil {
 			return
 		}
-		hold(ctx, round.rest)
+		retry.Sleep(ctx, round.rest)
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // orderPause is the time between two orders of the shop.
@@ -22,7 +24,7 @@ type shop struct {
 func (s *shop) work(ctx context.Context) {
 	for n := 0; ctx.Err() == nil; n++ {
 		s.order(ctx, n)
-		hold(ctx, orderPause)
+		retry.Sleep(ctx, orderPause)
 	}
 }
 

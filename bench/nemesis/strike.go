@@ -10,6 +10,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // strikes carries out faults on a fleet.
@@ -61,7 +63,7 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 		return s.backUp(ctx, n, f)
 	case Strand: // what it acknowledges alone goes with it
 		s.network(f, Rule{Drop: true}, Rule{Drop: true})
-		hold(ctx, f.For)
+		retry.Sleep(ctx, f.For)
 		return s.loseDisk(ctx, n, 0, func() error { defer s.network(f, Rule{}, Rule{}); return n.kill() })
 	case Rewind:
 		return s.rewind(ctx, f)
@@ -82,7 +84,7 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 		if err := n.signal(syscall.SIGSTOP); err != nil {
 			return err
 		}
-		hold(ctx, f.For)
+		retry.Sleep(ctx, f.For)
 		return n.signal(syscall.SIGCONT)
 	case Skew:
 		return s.disturb(ctx, n, f.For, Disturbance{SkewMS: f.Skew.Milliseconds()}, func() {})
@@ -93,7 +95,7 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 	}
 	out, in := f.rules()
 	s.network(f, out, in)
-	hold(ctx, f.For)
+	retry.Sleep(ctx, f.For)
 	s.network(f, Rule{}, Rule{})
 	return nil
 }
@@ -101,18 +103,10 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 // searchTime is how long a starting node looks for its peers.
 const searchTime = 5 * time.Second
 
-// hold is the time of a fault.
-func hold(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-}
-
 // away ends a node, waits, and starts it again.
 func (s *strikes) away(ctx context.Context, n *node, d time.Duration, end func() error) error {
 	err := end()
-	hold(ctx, d)
+	retry.Sleep(ctx, d)
 	if n.alive() { // it would not end, and that is in err
 		err = errors.Join(err, n.kill())
 	}
@@ -153,7 +147,7 @@ func (s *strikes) lateJoin(ctx context.Context, n *node, f Fault) error {
 			defer s.network(f, Rule{}, Rule{})
 			ctx, cancel := context.WithTimeout(ctx, f.For)
 			defer cancel()
-			for ; ctx.Err() == nil; hold(ctx, 250*time.Millisecond) {
+			for ; ctx.Err() == nil; retry.Sleep(ctx, 250*time.Millisecond) {
 				if a, _ := n.call(ctx, request{method: http.MethodGet, path: "/me", token: s.warden.token}); a.status == http.StatusUnauthorized {
 					s.warden.rec.ejected(fmt.Sprintf("node %d returned 401 at %s, before it had joined", n.index, s.warden.rec.now()))
 				}
@@ -173,14 +167,14 @@ func (s *strikes) rewind(ctx context.Context, f Fault) error {
 	if err != nil {
 		return err
 	}
-	hold(ctx, f.For)
+	retry.Sleep(ctx, f.For)
 	s.network(f, Rule{Drop: true}, Rule{Drop: true})
 	defer s.network(f, Rule{}, Rule{})
 	if s.fleet.brokers != nil { // a stateless node may wait for the brokers before it is ready
 		defer time.AfterFunc(f.For, func() { s.network(f, Rule{}, Rule{}) }).Stop()
 	}
 	err = s.away(ctx, n, 0, func() error { return errors.Join(n.kill(), n.wipe(), os.Rename(snapshot, n.data())) })
-	hold(ctx, f.For)
+	retry.Sleep(ctx, f.For)
 	return err
 }
 
@@ -222,7 +216,7 @@ func (s *strikes) disturb(ctx context.Context, n *node, d time.Duration, what Di
 	if err := what.write(n.control()); err != nil {
 		return err
 	}
-	hold(ctx, d)
+	retry.Sleep(ctx, d)
 	check()
 	return Disturbance{}.write(n.control())
 }

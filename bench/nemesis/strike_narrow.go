@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // backlog is what a stopped node has missed: 400 kB of posts in a private room, and then that their author
@@ -95,7 +97,7 @@ func (s *strikes) whileDisturbed(ctx context.Context, f Fault, d time.Duration, 
 	s.network(f, out, in)
 	done := make(chan error)
 	go func() { done <- do() }()
-	hold(ctx, d)
+	retry.Sleep(ctx, d)
 	s.network(f, Rule{}, Rule{})
 	return <-done
 }

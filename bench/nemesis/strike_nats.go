@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // lasting is the time from which the fault of one broker stays until all nodes accept writes again.
@@ -41,7 +43,7 @@ func (s *strikes) strikeBroker(ctx context.Context, f Fault) error {
 		brokers, nodes := f.Trouble != brokerHidden, f.Trouble != brokerIsolate
 		s.setBroker(victim, Rule{Drop: true}, brokers, nodes)
 	}
-	if hold(ctx, f.For); f.For >= lasting {
+	if retry.Sleep(ctx, f.For); f.For >= lasting {
 		s.warden.expect(ctx, f, func() error { return s.warden.allWrite(ctx) })
 	}
 	s.setBroker(victim, Rule{}, true, !slices.Contains(besideNodes, f.Trouble))
@@ -85,7 +87,7 @@ func (s *strikes) cutOff(ctx context.Context, n *node, f Fault) error {
 		return nil
 	})
 	w.expect(ctx, f, refuses)
-	hold(ctx, f.For)
+	retry.Sleep(ctx, f.For)
 	if err := refuses(); err != nil {
 		w.unhealthy(f, err)
 	}
@@ -108,13 +110,13 @@ func (s *strikes) strikeCluster(ctx context.Context, f Fault) error {
 	case destroyAll:
 		acknowledged := s.lastWrites(ctx)
 		err := s.destroy()
-		hold(ctx, f.For)
+		retry.Sleep(ctx, f.For)
 		return errors.Join(err, s.recreate(ctx, f, acknowledged))
 	case brokerRolling:
 		for i := range brokerCount {
 			b.Process(i).Stop(stopPatience)
 			b.Kill(i)
-			hold(ctx, f.For/brokerCount)
+			retry.Sleep(ctx, f.For/brokerCount)
 			if err := b.revive(ctx); err != nil {
 				return err
 			}
@@ -133,7 +135,7 @@ func (s *strikes) strikeCluster(ctx context.Context, f Fault) error {
 	for _, n := range s.fleet.nodes {
 		probes.Go(func() { s.warden.probe(probing, n, f) })
 	}
-	if hold(ctx, f.For); f.Trouble == destroyEarly {
+	if retry.Sleep(ctx, f.For); f.Trouble == destroyEarly {
 		cancel()
 	}
 	probes.Wait()

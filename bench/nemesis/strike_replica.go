@@ -11,6 +11,8 @@ import (
 	"slices"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // damageReplica flips a bit in one broker's copy of the stream. It destroys all nodes first, so that
@@ -31,7 +33,7 @@ func (s *strikes) damageReplica(ctx context.Context, f Fault, leader, victim int
 	if err == nil {
 		err = s.recreate(ctx, f, acknowledged)
 	}
-	hold(ctx, f.For)
+	retry.Sleep(ctx, f.For)
 	b.Kill(victim)
 	return errors.Join(err, os.RemoveAll(b.Data(victim)), b.revive(ctx))
 }

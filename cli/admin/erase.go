@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/storage"
@@ -116,10 +117,8 @@ func followErasure(ctx context.Context, e *adminCommand) (response []byte, state
 			return response, state, nil
 		}
 		progress.Show(terminal.Reached{What: "erase, " + terminal.Printable(strings.Join(busy, ", ")), Done: uint64(done), Total: uint64(len(state.Nodes)), Unit: "nodes"})
-		select {
-		case <-time.After(erasePoll):
-		case <-ctx.Done():
-			return nil, state, ctx.Err()
+		if err := retry.Sleep(ctx, erasePoll); err != nil {
+			return nil, state, err
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 	"github.com/klatch-chat/klatch/internal/lib/version"
 	"github.com/klatch-chat/klatch/internal/node/control"
@@ -137,10 +138,5 @@ func (n *adminNode) unreached(err error) error {
 
 // pause waits before the next attempt: as long as the node asks, from one second to ten.
 func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(min(max(d, time.Second), 10*time.Second)):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return retry.Sleep(ctx, min(max(d, time.Second), 10*time.Second))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // catchUpPoll is how often the copier asks whether the node has its cluster's events.
@@ -40,7 +41,8 @@ func (c *copier) run() {
 				if c.filling.Load() {
 					longest = c.cfg.Every
 				}
-				pause, next = min(2*pause, longest), time.Now().Add(pause)
+				next = time.Now().Add(pause)
+				pause = retry.Next(pause, shortest, longest)
 			}
 		}
 		select {

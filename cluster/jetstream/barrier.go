@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // barrierGap limits how many barriers clients can cause.
@@ -42,6 +43,6 @@ func (n *Node) publishBarriers(ctx context.Context) {
 		}
 		seq, _ := n.publish(ctx, subjectBarrier, nil) // the probe reports why
 		n.update(func() { *b = barrier{true, seq} })
-		pause(ctx, barrierGap)
+		retry.Sleep(ctx, barrierGap)
 	})
 }

@@ -12,6 +12,7 @@ import (
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // The binding is an object beside the snapshots that says whose they are. A stream's name does not: staging
@@ -266,7 +267,7 @@ func (n *Node) renewBinding(ctx context.Context, released bool) error {
 // keepBinding renews the binding whenever no other node has. Uploads and snapshots report a bucket that is down.
 func (n *Node) keepBinding(ctx context.Context) {
 	var last binding
-	for ; ctx.Err() == nil; pause(ctx, cmp.Or(n.cfg.renewEvery, renewEvery)) {
+	for ; ctx.Err() == nil; retry.Sleep(ctx, cmp.Or(n.cfg.renewEvery, renewEvery)) {
 		b, err := n.checkBinding(ctx)
 		if err == nil && (b == last || b.Released || last.ID == "" || b.Nodes.addresses()[n.id] == "") {
 			if time.Since(time.Unix(0, n.state().read.Time)) > lease { // a backup of an idle stream has its last message

@@ -11,6 +11,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	natsjs "github.com/nats-io/nats.go/jetstream"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // The follower creates a consumer each time that it attaches, and each counts against max_consumers. A
@@ -53,7 +55,7 @@ func (n *Node) openConsumer(ctx context.Context) (c consumer, err error) {
 		if !errors.Is(err, natsjs.ErrMaximumConsumersLimit) || time.Since(n.consumers.removedAt) > removalTime {
 			break
 		}
-		pause(ctx, retryDelay)
+		retry.Sleep(ctx, retryDelay)
 	}
 	switch {
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
@@ -74,7 +76,7 @@ func (n *Node) removeConsumer(ctx context.Context, config natsjs.ConsumerConfig)
 			if code := errorCode(err); err == nil || code != 0 && code != codeUnavailable || ctx.Err() != nil {
 				return
 			}
-			pause(ctx, tick)
+			retry.Sleep(ctx, tick)
 		}
 	})
 }

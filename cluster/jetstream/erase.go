@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // An erasure ends when the bucket has only snapshots of erased stores, and the stream no message with an
@@ -276,7 +277,7 @@ func (k *keeper) pad(ctx context.Context, s logState) (last uint64, err error) {
 	for ; count > 0 && err == nil; count-- {
 		start := time.Now()
 		_, err = k.publish(ctx, subjectPadding, padding)
-		pause(ctx, time.Since(start)) // posts take turns with it
+		retry.Sleep(ctx, time.Since(start)) // posts take turns with it
 	}
 	if err == nil || isFull(err) { // the account has no room for more
 		last, err = k.publish(ctx, subjectBarrier, nil)

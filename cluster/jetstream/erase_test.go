@@ -16,6 +16,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/residue"
 )
 
@@ -51,7 +52,7 @@ func (n *node) erase(order engine.ID) {
 			}
 			return
 		}
-		pause(n.t.Context(), retryDelay)
+		retry.Sleep(n.t.Context(), retryDelay)
 	}
 }
 

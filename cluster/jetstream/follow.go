@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -91,7 +92,7 @@ func (n *Node) follow(ctx context.Context) {
 // backOff waits before the follower's next attempt, which adds a barrier to the stream. It retries quickly
 // for as long as an election takes.
 func (n *Node) backOff(ctx context.Context, failures int) {
-	pause(ctx, retryDelay)
+	retry.Sleep(ctx, retryDelay)
 	if failures >= quickRetries {
 		select {
 		case <-ctx.Done():

@@ -12,6 +12,7 @@ import (
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -48,7 +49,7 @@ func (n *Node) keep(ctx context.Context) {
 			n.log.Error("could not write a snapshot, or trim the stream", "err", err)
 		}
 		n.update(func() { n.failures, n.failedAt, n.failure, n.erasing = n.failures+1, time.Now(), err, false })
-		pause(ctx, tick)
+		retry.Sleep(ctx, tick)
 	})
 }
 

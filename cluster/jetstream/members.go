@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -75,7 +76,7 @@ func (n *Node) subscribe(ctx context.Context, subject string, subscribed func(),
 		if err == nil {
 			err = handle(m)
 		} else if !errors.Is(err, nats.ErrSlowConsumer) {
-			pause(ctx, retryDelay)
+			retry.Sleep(ctx, retryDelay)
 		}
 		if err != nil && ctx.Err() == nil {
 			n.log.Debug("dropped a message of core NATS", "subject", subject, "err", err)

@@ -19,6 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/validator"
 )
 
@@ -224,15 +225,7 @@ func (n *Node) run(ctx context.Context) {
 			n.conn.Close()
 		}
 		end()
-		pause(ctx, tick)
-	}
-}
-
-// pause waits for a time, or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
+		retry.Sleep(ctx, tick)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // An origin stays in every position and snapshot, so nodes reuse origins. A node that stops releases its
@@ -71,7 +72,7 @@ func (n *Node) takeOrigin(ctx context.Context) {
 	if err := n.claimAny(ctx); err != nil && ctx.Err() == nil {
 		n.log.Warn("could not reuse the origin of a stopped node: taking a new one", "err", err)
 	}
-	for ; ctx.Err() == nil; pause(ctx, tick) {
+	for ; ctx.Err() == nil; retry.Sleep(ctx, tick) {
 		if n.ensureSigner(ctx) == nil { // the store reports a full disk
 			n.update(func() { n.hasOrigin = true })
 			n.wakeKeeper.send()
@@ -165,7 +166,7 @@ func (n *Node) publishAfter(ctx context.Context, subject string, last uint64) (u
 		case natsjs.JSErrCodeStreamWrongLastSequence:
 			return 0, errClaimed
 		case natsjs.JSErrCodeStreamWrongLastSequenceConstant: // one is in flight: see shipOnce
-			pause(ctx, time.Millisecond)
+			retry.Sleep(ctx, time.Millisecond)
 		default:
 			return seq, err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Published implements engine.Peers. The shipper reads the log instead of these events, which leave out
@@ -48,7 +49,7 @@ func (n *Node) ship(ctx context.Context) {
 					n.log.Warn("could not publish to the stream: writes return 503 until that succeeds", "err", err)
 				}
 				n.update(func() { n.unpublished = err })
-				pause(ctx, retryDelay)
+				retry.Sleep(ctx, retryDelay)
 			}
 		}
 	})
@@ -67,7 +68,7 @@ func (n *Node) shipOnce(ctx context.Context, s natsjs.Stream, data []byte, last 
 	// A server acknowledges a message a moment before it stops counting that as in flight, and refuses
 	// the next one meanwhile.
 	if errorCode(err) == natsjs.JSErrCodeStreamWrongLastSequenceConstant && n.state().unpublished == nil {
-		pause(ctx, time.Millisecond)
+		retry.Sleep(ctx, time.Millisecond)
 		return last, errRepeat
 	}
 	if errorCode(err) != natsjs.JSErrCodeStreamWrongLastSequence {
@@ -90,7 +91,7 @@ func (n *Node) shipOnce(ctx context.Context, s natsjs.Stream, data []byte, last 
 		n.wakeFollower.send()
 	}
 	if found.Seq == last {
-		pause(ctx, retryDelay) // that attempt may still be on its way
+		retry.Sleep(ctx, retryDelay) // that attempt may still be on its way
 	}
 	return found.Seq, errRepeat
 }

@@ -161,7 +161,7 @@ func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgen
 	last := time.Now()
 	rest := func() {
 		if !urgent {
-			pause(ctx, min(time.Since(last), 10*time.Millisecond))
+			retry.Sleep(ctx, min(time.Since(last), 10*time.Millisecond))
 		}
 		last = time.Now()
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // The text of a position has 12 bytes or more for each origin, so it can exceed max_payload. It then travels
@@ -76,7 +77,7 @@ func (n *Node) publishBases(ctx context.Context, p engine.Position, options ...n
 		if seq, err = n.publish(ctx, subjectBase, []byte(parts[i].String())); err == nil {
 			i++
 		} else if failures++; failures < quickRetries && !isFull(err) {
-			pause(ctx, retryDelay)
+			retry.Sleep(ctx, retryDelay)
 			err = ctx.Err()
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // announce sends this node's statuses and notices.
@@ -30,7 +31,7 @@ func (n *Node) announce(ctx context.Context) {
 		beat++
 		// If it is lost, the others notice the missing beat, and ask for all users.
 		_ = n.conn.Publish(n.prefix+subjectStatus, n.encodeStatus(n.nextStatus(beat)))
-		pause(ctx, statusGap)
+		retry.Sleep(ctx, statusGap)
 	})
 }
 

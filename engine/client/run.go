@@ -4,6 +4,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // run reads one connection after the other, until the client ends. Another goroutine may take over
@@ -53,7 +55,7 @@ func (c *Client) wasOpened() bool {
 // reconnect tries until there is a connection. It returns nil when the client is closed.
 func (c *Client) reconnect(attempt int, least time.Duration) *link {
 	for {
-		if !c.sleep(max(least, c.cfg.Backoff.wait(attempt))) {
+		if retry.Sleep(c.ctx, max(least, c.cfg.Backoff.wait(attempt))) != nil {
 			return nil
 		}
 		attempt++
@@ -71,21 +73,8 @@ func (c *Client) reconnect(attempt int, least time.Duration) *link {
 	}
 }
 
-func (c *Client) sleep(d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-c.ctx.Done():
-		return false
-	}
-}
-
 // wait uses full jitter. Of the ways to spread the clients of a failed server it causes the
 // least work in total (M. Brooker, "Exponential Backoff And Jitter", 2015).
 func (b Backoff) wait(attempt int) time.Duration {
-	most := b.Max
-	if attempt < 30 && b.Min<<attempt < b.Max {
-		most = b.Min << attempt
-	}
-	return rand.N(most) + 1
+	return rand.N(retry.Nth(attempt, b.Min, b.Max)) + 1
 }

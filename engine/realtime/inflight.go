@@ -9,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/lib/pagesize"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // This file counts what a connection sends to its client alone: responses, ready and replayed events.
@@ -155,7 +156,7 @@ func (c *connection) whenSent(done func()) {
 			done()
 			return
 		}
-		time.AfterFunc(pause, func() { look(min(2*pause, longestLook)) })
+		time.AfterFunc(pause, func() { look(retry.Next(pause, firstLook, longestLook)) })
 	}
 	look(firstLook)
 }

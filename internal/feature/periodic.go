@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Periodically runs a job on one node of the cluster, with a pause before each run, until stop is called.
@@ -20,7 +21,7 @@ func Periodically(e *engine.Engine, election string, pause time.Duration, job fu
 		defer Elected(e, election, false)
 		elected := func() bool { return Elected(e, election, e.Ready()) }
 		Elected(e, election, true)
-		for Sleep(ctx, pause) {
+		for retry.Sleep(ctx, pause) == nil {
 			if elected() {
 				job(ctx, func() bool { return elected() && e.CatchUpWithMajority(ctx) })
 			}
@@ -44,15 +45,6 @@ func Elected(e *engine.Engine, election string, able bool) bool {
 	}
 	owner, known := elector.Owner(election)
 	return known && owner == e.Store().Origin()
-}
-
-// Sleep waits, and reports false if ctx has ended.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }
 
 // ShuffledUsers returns all users in an order in which those for whom a job fails cannot always come first.

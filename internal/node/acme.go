@@ -14,7 +14,7 @@ import (
 	"golang.org/x/crypto/acme"
 	"golang.org/x/crypto/acme/autocert"
 
-	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
@@ -71,7 +71,7 @@ func acmePause(n int, _ *http.Request, refusal *http.Response) time.Duration {
 	case n > 3 || refusal.Header.Get("Retry-After") != "":
 		return 0
 	}
-	return time.Second << (n - 1)
+	return retry.Nth(n-1, time.Second, 4*time.Second)
 }
 
 func newACMETransport() *http.Transport {
@@ -110,7 +110,7 @@ func (a *acmeCertificates) tlsConfig() *tls.Config {
 func (a *acmeCertificates) start() {
 	for _, domain := range a.domains {
 		a.workers.Go(func() {
-			for !a.get(domain) && feature.Sleep(a.ctx, acmeRetry) {
+			for !a.get(domain) && retry.Sleep(a.ctx, acmeRetry) == nil {
 			}
 		})
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -68,7 +69,7 @@ func (n *node) startDiagnosis(c config.Config, tls certificates, meter *loadMete
 	var running sync.WaitGroup
 	for pause, step := range map[time.Duration]func(context.Context, time.Time){lookEvery: d.look, askEvery: d.ask} {
 		running.Go(func() {
-			for feature.Sleep(ctx, pause) {
+			for retry.Sleep(ctx, pause) == nil {
 				step(ctx, e.Now())
 			}
 		})

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const profilePath = "/debug/pprof/"
@@ -41,10 +43,7 @@ func serveRuntimeProfile(w http.ResponseWriter, r *http.Request) {
 		if n := number("seconds"); n > 0 {
 			seconds = n
 		}
-		select {
-		case <-time.After(time.Duration(seconds) * time.Second):
-		case <-r.Context().Done():
-		}
+		retry.Sleep(r.Context(), time.Duration(seconds)*time.Second)
 	}
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	switch name := strings.TrimPrefix(r.URL.Path, profilePath); {

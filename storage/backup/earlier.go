@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
 )
 
@@ -48,20 +49,11 @@ func (d *Directory) Share(ctx context.Context) error {
 		if _, content, err := from.next(); err == nil && int64(len(content)) == f.Size && sumOf(content) == f.SHA256 {
 			d.earlier.parts[f.Name] = f
 		}
-		if err := rest(ctx, time.Since(start)); err != nil {
+		if err := retry.Sleep(ctx, time.Since(start)); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func rest(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // newestIn returns the newest complete backup in a directory, or "" if there is none.

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -91,7 +92,7 @@ func TestOutageIsBounded(t *testing.T) {
 			if f, err := src.Files.Open(ctx, h); err == nil {
 				return f, nil
 			}
-			return nil, errors.Join(files.ErrUnreachable, rest(ctx, 15*time.Second))
+			return nil, errors.Join(files.ErrUnreachable, retry.Sleep(ctx, 15*time.Second))
 		}
 		c := &fileCopier{making: newMaking(t.Context(), src, NewTar(io.Discard), nil), keep: true, sources: []*fileSource{{open: open}}}
 		start := time.Now()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // pace pauses a backup between steps while users post. A pause is long enough that the backup takes
@@ -39,12 +40,7 @@ func (p *pace) after(ctx context.Context, d time.Duration) error {
 	if rest <= 0 {
 		return ctx.Err()
 	}
-	select {
-	case <-time.After(rest):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return retry.Sleep(ctx, rest)
 }
 
 // rest returns the length of the pause after a step.

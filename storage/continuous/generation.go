@@ -13,6 +13,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/parts"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
@@ -85,7 +86,7 @@ func (s *Service) maintain(ctx context.Context) error {
 		s.pause = 0
 		return nil
 	}
-	s.pause = min(max(time.Second, 2*s.pause), maxPause)
+	s.pause = retry.Next(s.pause, time.Second, maxPause)
 	s.retryAt = s.cfg.Now().Add(s.pause)
 	return err
 }

@@ -32,10 +32,8 @@ func (o Options) outlast(ctx context.Context, send request) error {
 			return err
 		}
 		o.report(err)
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(outagePause):
+		if err := retry.Sleep(ctx, outagePause); err != nil {
+			return err
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // A failed read of a content is only a suspicion. A goroutine confirms it, and repeats that until the
@@ -119,7 +120,7 @@ func (w *damageWatch) load() error {
 // watchDamage reviews the suspects until Close, after ever longer pauses.
 func (s *Store) watchDamage() {
 	var again <-chan time.Time
-	for pause := firstReview; ; pause = min(2*pause, lastReview) {
+	for pause := firstReview; ; pause = retry.Next(pause, firstReview, lastReview) {
 		select {
 		case <-s.ctx.Done():
 			return

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // bucketTick is more than the resolution of a bucket's times.
@@ -54,10 +55,8 @@ func (s *Store) erase(ctx context.Context) error {
 	// Another node may place a content again. If the second look misses its claim, it does so after
 	// this pause, and so the object is newer than the one that was found.
 	if s.options.Shared != nil {
-		select {
-		case <-time.After(bucketTick):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := retry.Sleep(ctx, bucketTick); err != nil {
+			return err
 		}
 	}
 	keep, claimed, err := s.kept(ctx, s.options.Settled)

@@ -57,16 +57,14 @@ func (s *Store) retrying() context.Context {
 
 // moveAll moves the files on this node's disk to those of all nodes, until none is left.
 func (s *Store) moveAll(to *shared) {
-	for pause := time.Minute; ; pause = min(2*pause, sweepEvery) {
+	for pause := time.Minute; ; pause = retry.Next(pause, time.Minute, sweepEvery) {
 		left, err := s.moveOnce(s.retrying(), to)
 		if left == 0 && err == nil || s.ctx.Err() != nil {
 			return
 		}
 		s.options.Logger.Warn("could not move all files from this node's disk to the bucket", "left", left, "err", err, "next", pause)
-		select {
-		case <-s.ctx.Done():
+		if retry.Sleep(s.ctx, pause) != nil {
 			return
-		case <-time.After(pause):
 		}
 	}
 }

@@ -5,12 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // The pause between attempts to connect doubles from minBackoff to maxBackoff.
@@ -27,7 +28,7 @@ func (a *Adapter) run(ctx context.Context) {
 	defer close(a.done)
 	defer a.queue.setDown(errClosed)
 	var logged time.Time
-	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
+	for backoff := minBackoff; ; backoff = retry.Next(backoff, minBackoff, maxBackoff) {
 		l := a.newLink(ctx)
 		address := l.client.Options().Addr
 		err := a.config.redact(l.serve(func() {
@@ -45,9 +46,7 @@ func (a *Adapter) run(ctx context.Context) {
 			logged = time.Now()
 			a.config.Logger.Warn("no connection to Redis: trying again", "address", address, "err", err)
 		}
-		select {
-		case <-time.After(backoff/2 + rand.N(backoff/2)):
-		case <-ctx.Done():
+		if retry.Sleep(ctx, retry.Jitter(backoff)) != nil {
 			return
 		}
 	}

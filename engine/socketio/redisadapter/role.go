@@ -3,10 +3,11 @@ package redisadapter
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 	"golang.org/x/time/rate"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // A primary that becomes a replica keeps its connections, and accepts PING and PUBLISH. But
@@ -51,9 +52,7 @@ func (l *link) watchRole(conn *redis.Conn, replica bool) error {
 				l.config.Logger.Warn("Redis is a replica: events may be lost until its address leads to the primary", "address", l.client.Options().Addr)
 			})
 		}
-		select {
-		case <-time.After(l.config.roleInterval):
-		case <-l.ctx.Done():
+		if retry.Sleep(l.ctx, l.config.roleInterval) != nil {
 			return context.Cause(l.ctx)
 		}
 		if is, err := l.isReplica(conn); err == nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -223,7 +224,7 @@ func (s *service) connect(w http.ResponseWriter, upstream io.ReadWriteCloser, ac
 // connection has no ticket in LiveKit, so no poll would end it. It waits for a second failed check, which
 // lets a poll come first and tell the browser why.
 func (s *service) whileSeated(ctx context.Context, at *seat) {
-	for failed := 0; failed < 2 && feature.Sleep(ctx, recheckEvery); {
+	for failed := 0; failed < 2 && retry.Sleep(ctx, recheckEvery) == nil; {
 		prefix, _ := s.prefix() // after an error, the browser reconnects
 		if failed++; prefix == at.prefix && !at.ended(s.engine) {
 			failed = 0

@@ -33,6 +33,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -82,7 +83,7 @@ func Sweep(ctx context.Context, e *engine.Engine, m *email.Mailer, leads func() 
 		if err := s.serve(ctx, users[0]); err != nil {
 			failures = append(failures, err)
 		}
-		if slice := 10 * time.Millisecond; time.Since(began) > slice && feature.Sleep(ctx, slice) { // leaves half a CPU to posts
+		if slice := 10 * time.Millisecond; time.Since(began) > slice && retry.Sleep(ctx, slice) == nil { // leaves half a CPU to posts
 			began = time.Now()
 		}
 	}

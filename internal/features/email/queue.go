@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -200,7 +201,7 @@ func (m *Mailer) retryAfter(d *delivery, err error) {
 
 // schedule reports whether a letter gets another attempt.
 func (m *Mailer) schedule(d *delivery) bool {
-	d.due = m.engine.Now().Add(min(firstRetry<<min(d.attempts-1, 10), longestRetry))
+	d.due = m.engine.Now().Add(retry.Nth(d.attempts-1, firstRetry, longestRetry))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if d.Wanted == nil || d.attempts >= maxAttempts || d.Expires != 0 && d.due.After(d.Expires.Std()) || len(m.retries) >= maxWaiting {

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/references"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -27,20 +28,23 @@ var errNotReady = &engine.Error{Code: engine.CodeUnavailable, Message: "this nod
 func (s *Service) runEraser(ctx context.Context) {
 	ordered, stop := orders.Watch(s.engine)
 	defer stop()
-	for retry := firstRetry; ; {
+	var backoff time.Duration
+	for {
 		wait, err := eraserPoll, s.erase(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
-			retry = firstRetry
+			backoff = 0
 		case errors.Is(err, engine.ErrUnavailable):
-			wait, retry = min(retry, eraserPoll), min(2*retry, lastRetry)
+			backoff = retry.Next(backoff, firstRetry, lastRetry)
+			wait = min(backoff, eraserPoll)
 		default:
-			wait, retry = retry, min(2*retry, lastRetry)
+			backoff = retry.Next(backoff, firstRetry, lastRetry)
+			wait = backoff
 			s.log.Warn("could not erase deleted content; trying again", "in", wait, "err", err)
 		}
-		sleep(ctx, wait, ordered)
+		awaitWake(ctx, wait, ordered)
 	}
 }
 
@@ -141,16 +145,19 @@ func (s *Service) publish(p progress) {
 // runReporter copies this node's progress to its record: a result at once, and the steps of a running
 // erasure ever more rarely.
 func (s *Service) runReporter(ctx context.Context) {
-	for pause := time.Second; sleep(ctx, -1, s.changed); {
+	for pause := time.Second; awaitWake(ctx, -1, s.changed); {
 		next := time.Now().Add(pause)
-		for s.current().State == StateErasing && time.Now().Before(next) && sleep(ctx, time.Until(next), s.changed) {
+		for s.current().State == StateErasing && time.Now().Before(next) && awaitWake(ctx, time.Until(next), s.changed) {
 		}
 		p := s.current()
 		if pause = min(pause+pause/4, time.Minute); p.State != StateErasing {
 			pause = time.Second
 		}
 		// A node that cannot write now shows as waiting to the others, and logs the cause elsewhere.
-		for retry := firstRetry; s.report(ctx, p) != nil && sleep(ctx, retry); retry = min(2*retry, eraserPoll) {
+		for n := 0; s.report(ctx, p) != nil; n++ {
+			if retry.Sleep(ctx, retry.Nth(n, firstRetry, eraserPoll)) != nil {
+				return
+			}
 			p = s.current()
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -29,7 +30,7 @@ func (s *Service) runExpirer(ctx context.Context) {
 	released, unwatchHolds := Holds.Watch(s.engine)
 	defer unwatchHolds()
 	var looked time.Time // when lookWhileCutOff last ran
-	for wait := time.Duration(0); sleep(ctx, wait, changed, released); {
+	for wait := time.Duration(0); awaitWake(ctx, wait, changed, released); {
 		keep, err := int64(0), error(nil)
 		if s.enabled() {
 			keep, err = shortest(s.store)
@@ -86,7 +87,8 @@ func (s *Service) lookWhileCutOff(ctx context.Context, obstacle string) {
 func (s *Service) expire(ctx context.Context) error {
 	began := time.Now()
 	due, unlisted, err := s.scan(ctx)
-	if sleep(ctx, 2*time.Since(began)); err != nil {
+	retry.Sleep(ctx, 2*time.Since(began))
+	if err != nil {
 		return err
 	}
 	if len(due) > 0 && !s.engine.CatchUpWithMajority(ctx) {
@@ -139,7 +141,7 @@ func (s *Service) expireRoom(ctx context.Context, room engine.ID) error {
 		if s.expired.Add(uint64(removed)); err != nil && engine.AsError(err).Code == engine.CodeConflict {
 			return nil // a hold has just arrived
 		}
-		if !sleep(ctx, 2*time.Since(began)) || err != nil || !more { // posts keep two thirds of the committer
+		if retry.Sleep(ctx, 2*time.Since(began)) != nil || err != nil || !more { // posts keep two thirds of the committer
 			return cmp.Or(err, ctx.Err())
 		}
 	}
@@ -197,7 +199,7 @@ func (s *Service) runClock(ctx context.Context) {
 	defer unwatch()
 	listed, unwatchIndex := policyIndex.Watch(s.engine)
 	defer unwatchIndex()
-	for wait := time.Duration(0); sleep(ctx, wait, ticked, listed); {
+	for wait := time.Duration(0); awaitWake(ctx, wait, ticked, listed); {
 		wait = s.tick(ctx, false)
 	}
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)

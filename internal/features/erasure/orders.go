@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -63,7 +64,7 @@ const (
 func (s *Service) runScheduler(ctx context.Context) {
 	poll := min(orderPoll, s.Every/4)
 	var idle engine.Position // at which nothing had changed since the last order
-	for sleep(ctx, poll) {
+	for retry.Sleep(ctx, poll) == nil {
 		err := s.schedule(ctx, &idle)
 		if err == nil || ctx.Err() != nil {
 			continue

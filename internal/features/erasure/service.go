@@ -148,9 +148,9 @@ func (s *Service) Stats() Stats {
 	return Stats{s.expired.Load(), since(p.Finished), max(since(p.Since), since(orderDue))}
 }
 
-// sleep waits for d, or without a limit if d is negative, or for one of at most two channels. It reports
+// awaitWake waits for one of at most two channels: up to d, or without a limit if d is negative. It reports
 // whether ctx is still alive.
-func sleep(ctx context.Context, d time.Duration, wake ...<-chan struct{}) bool {
+func awaitWake(ctx context.Context, d time.Duration, wake ...<-chan struct{}) bool {
 	var timeout <-chan time.Time
 	if d >= 0 {
 		timeout = time.After(d)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -49,10 +50,8 @@ func run(ctx context.Context, e *engine.Engine) {
 	}
 	dirty, due := true, time.Now()
 	for wait := tick; ; {
-		select {
-		case <-ctx.Done():
+		if retry.Sleep(ctx, wait) != nil {
 			return
-		case <-time.After(wait):
 		}
 		wait = tick
 		now, busy := time.Now(), !elected(e)

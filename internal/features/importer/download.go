@@ -12,6 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Downloader opens a file that an export links to. Its errors do not contain the URL, which may have a token.
@@ -51,10 +52,8 @@ func NewDownloader(client *outbound.Client, slackToken string) Downloader {
 			case d.Status != http.StatusTooManyRequests && d.Status < 500, try == downloadTries:
 				return nil, fmt.Errorf("the server returned %d", d.Status)
 			}
-			select {
-			case <-time.After(min(max(d.RetryAfter, time.Second), time.Minute)):
-			case <-ctx.Done():
-				return nil, ctx.Err()
+			if err := retry.Sleep(ctx, min(max(d.RetryAfter, time.Second), time.Minute)); err != nil {
+				return nil, err
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // purgeStep is how many messages, and rooms without any, one step of a purge scans.
@@ -83,10 +84,8 @@ func deleteFound(ctx context.Context, e *engine.Engine, who *engine.Identity, p 
 			return receipt, err
 		}
 		done += n
-		select {
-		case <-time.After(time.Duration(frames) * time.Second / purgeRate):
-		case <-ctx.Done():
-			return receipt, ctx.Err()
+		if err := retry.Sleep(ctx, time.Duration(frames)*time.Second/purgeRate); err != nil {
+			return receipt, err
 		}
 	}
 	return receipt, nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // reactionsAtOnce is the most reactions that one commit removes.
@@ -47,10 +48,8 @@ func PurgeReactions(ctx context.Context, e *engine.Engine, who *engine.Identity,
 		some := removals[:n]
 		receipt, err = e.WriteSized(ctx, n*engine.WriteOverhead, func(b *engine.Batch) error { return removeReactions(b, some) })
 		if found, removals = found[n:], removals[n:]; len(found) > 0 {
-			select {
-			case <-time.After(time.Duration(frames) * time.Second / purgeRate):
-			case <-ctx.Done():
-				return receipt, ctx.Err()
+			if err := retry.Sleep(ctx, time.Duration(frames)*time.Second/purgeRate); err != nil {
+				return receipt, err
 			}
 		}
 	}

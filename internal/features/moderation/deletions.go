@@ -8,6 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // The engine stores a deletion in the same write that deletes its account. Nodes finish it as they do
@@ -32,7 +33,7 @@ func (d deletion) run(ctx context.Context, e *engine.Engine) error {
 			_, err = removeContributions(ctx, e, d.User, engine.ID{})
 			return err
 		}
-		if !sleep(ctx, time.Since(began)) { // leaves a CPU half free
+		if retry.Sleep(ctx, time.Since(began)) != nil { // leaves a CPU half free
 			return ctx.Err()
 		}
 		cursor = *step.Next

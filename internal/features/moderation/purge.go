@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/references"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Deleting a banned user's content is a job, stored as a record of the server. The request works on it
@@ -219,7 +220,7 @@ func StartPurger(e *engine.Engine, log *slog.Logger) (stop func() error) {
 		defer close(stopped)
 		for done, finished := map[purgeJob]bool{}, map[deletion]bool{}; ctx.Err() == nil; {
 			due, listErr := currentJobs(e)
-			if !sleep(ctx, startDelay) {
+			if retry.Sleep(ctx, startDelay) != nil {
 				return
 			}
 			wait, err := runJobs(ctx, e, due, done)
@@ -279,7 +280,9 @@ func runJobs(ctx context.Context, e *engine.Engine, due, done map[purgeJob]bool)
 			}
 		}
 		// The pause leaves a CPU half free.
-		failed := job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ engine.Receipt) bool { return sleep(ctx, took) })
+		failed := job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ engine.Receipt) bool {
+			return retry.Sleep(ctx, took) == nil
+		})
 		if failed == nil {
 			_, failed = job.removeRest(ctx, e)
 		}
@@ -302,13 +305,4 @@ func removeJob(ctx context.Context, e *engine.Engine, job purgeJob) error {
 		return purgeJobs.Remove(u, engine.RecordOwner{}, job.key())
 	})
 	return err
-}
-
-// sleep waits, and reports whether ctx is still alive.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -281,7 +282,7 @@ func (j *job) settle(batch []message, result outcome) {
 	case result.reply.Result == accepted:
 		j.backoff, j.retryAt = 0, time.Time{}
 	case result.reply.temporary:
-		j.backoff = min(max(2*j.backoff, time.Second), maxBackoff)
+		j.backoff = retry.Next(j.backoff, time.Second, maxBackoff)
 		j.retryAt = time.Now().Add(min(max(j.backoff, result.reply.retryAfter), maxRetryAfter))
 		j.notBefore = j.retryAt
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -122,7 +123,7 @@ func (s *Sender) warnNotStored(err error) {
 
 // repeat runs a task after each interval, until ctx ends.
 func (s *Sender) repeat(ctx context.Context, interval time.Duration, task func(context.Context) error) {
-	for feature.Sleep(ctx, interval) {
+	for retry.Sleep(ctx, interval) == nil {
 		if err := task(ctx); err != nil && ctx.Err() == nil {
 			s.warnNotStored(err)
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -88,7 +88,7 @@ func (c *statuses) storeDue(ctx context.Context) error {
 		if err := c.store(ctx, batch); err != nil {
 			return err
 		}
-		if !feature.Sleep(ctx, statusPause) {
+		if retry.Sleep(ctx, statusPause) != nil {
 			return ctx.Err()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -111,10 +112,8 @@ func remove(ctx context.Context, e *engine.Engine, list []Found) error {
 		if list = list[n:]; err != nil || len(list) == 0 {
 			return err
 		}
-		select {
-		case <-time.After(time.Duration(frames) * frameTime):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := retry.Sleep(ctx, time.Duration(frames)*frameTime); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // The time between fetches that are not due by Cache-Control.
@@ -157,14 +159,15 @@ func (s *Source) leave() {
 func (s *Source) run(ctx context.Context) {
 	defer close(s.over)
 	defer s.endLast()
-	retry := retryFirst
+	var backoff time.Duration
 	for ctx.Err() == nil {
 		s.begin()
 		keys, next, err := s.fetch(ctx)
 		if err == nil {
-			retry = retryFirst
+			backoff = 0
 		} else {
-			next, retry = retry, min(2*retry, retryMost)
+			backoff = retry.Next(backoff, retryFirst, retryMost)
+			next = backoff
 		}
 		s.end(ctx, keys, err)
 		due := time.NewTimer(next)

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
+
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // Logout is a provider's request to end sessions: those that began with Session or, without one, all
@@ -84,10 +86,8 @@ func (t *pacedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	wait := max(0, keysEvery-time.Since(t.last))
 	t.last = time.Now().Add(wait)
 	t.mu.Unlock()
-	select {
-	case <-time.After(wait):
-		return t.next.RoundTrip(r)
-	case <-r.Context().Done():
-		return nil, r.Context().Err()
+	if err := retry.Sleep(r.Context(), wait); err != nil {
+		return nil, err
 	}
+	return t.next.RoundTrip(r)
 }

@@ -1,5 +1,7 @@
-// Package retry repeats a request with exponential backoff. The context says for how long.
+// Package retry has the parts of exponential backoff: [Next] and [Nth] double a pause, [Jitter] spreads
+// it, and [Sleep] waits. It imports only the standard library, because the Go client uses it.
 //
+// [Backoff] combines them to repeat a request, and the context says for how long.
 // By default a person is waiting, and gets the error after two seconds. Work that is expensive to
 // start again, such as a restore, uses [Long]. The choice is in the context, not in a client, because
 // both kinds of caller share one client through interfaces that know nothing of retries.
@@ -7,7 +9,6 @@ package retry
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
 )
 
@@ -44,10 +45,11 @@ type Failure struct {
 // Wait pauses after a failure, and reports whether to try again.
 func (b *Backoff) Wait(ctx context.Context, f Failure) bool {
 	if b.failed.IsZero() {
-		b.failed, b.pause = time.Now(), firstPause
+		b.failed = time.Now()
 	}
-	pause, elapsed := b.pause/2+rand.N(b.pause/2), time.Since(b.failed)
-	b.pause = min(2*b.pause, maxPause)
+	b.pause = Next(b.pause, firstPause, maxPause)
+	pause := Jitter(b.pause)
+	elapsed := time.Since(b.failed)
 	if elapsed < shortLimit && !f.TimedOut {
 		pause = min(pause, shortLimit-elapsed)
 	} else {
@@ -57,10 +59,5 @@ func (b *Backoff) Wait(ctx context.Context, f Failure) bool {
 		}
 		report(f.Err)
 	}
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(pause):
-		return true
-	}
+	return Sleep(ctx, pause) == nil
 }

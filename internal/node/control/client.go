@@ -19,6 +19,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/internal/lib/network"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
@@ -66,9 +67,7 @@ func (o *Client) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 		if time.Since(begun) >= noticeDelay {
 			o.noticed.Do(func() { fmt.Fprintf(o.Notices, "klatch: waiting for the process that uses %s\n", o.Data) })
 		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
+		if retry.Sleep(ctx, 50*time.Millisecond) != nil {
 			return nil, fmt.Errorf("%w: %w", errStarting, err)
 		}
 	}

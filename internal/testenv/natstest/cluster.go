@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/child"
 )
 
@@ -285,10 +286,8 @@ func (c *Cluster) poll(ctx context.Context, check func(context.Context) error) e
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%w: %w", ctx.Err(), last)
-		case <-time.After(25 * time.Millisecond):
+		if err := retry.Sleep(ctx, 25*time.Millisecond); err != nil {
+			return fmt.Errorf("%w: %w", err, last)
 		}
 	}
 }

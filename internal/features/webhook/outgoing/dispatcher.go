@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -237,7 +238,7 @@ func (d *dispatcher) retryLocked(q *roomQueue, err error) time.Duration {
 		d.report.failed(q.events[0].Event, err)
 	}
 	d.queueFailures.Add(1)
-	q.backoff = min(max(2*q.backoff, minBackoff), maxBackoff)
+	q.backoff = retry.Next(q.backoff, minBackoff, maxBackoff)
 	asked := engine.AsError(err).RetryAfter
 	if until := time.Now().Add(asked); q.progress.status == http.StatusTooManyRequests && until.After(d.holdUntil) {
 		d.holdUntil = until

@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // maxRecipients is the most recipients in one request. A message with more has several.
@@ -29,12 +30,10 @@ func whenDue(ctx context.Context, send func() error) error {
 	if !early {
 		return err
 	}
-	select {
-	case <-time.After(time.Duration(wait)):
-		return send()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := retry.Sleep(ctx, time.Duration(wait)); err != nil {
+		return err
 	}
+	return send()
 }
 
 // notify sends notification.due for an event. Before the rule's delay or a postponement has passed it returns notDue.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/background"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 // A request costs more CPU than a post, so a webhook that kept up with a busy node would halve its speed.
@@ -33,9 +34,7 @@ type pacer struct {
 // wait returns when an attempt may start, or ctx ends. Call done after the attempt.
 func (p *pacer) wait(ctx context.Context) {
 	for pause := p.take(); pause > 0; pause = p.take() {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if retry.Sleep(ctx, pause) != nil {
 			return
 		}
 	}

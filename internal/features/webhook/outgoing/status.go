@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/retry"
 )
 
 const (
@@ -107,10 +108,7 @@ func (w *worker) storeStatuses(ctx context.Context) {
 		select {
 		case <-w.report.changed:
 			w.storeStatus()
-			select {
-			case <-time.After(statusInterval):
-			case <-ctx.Done():
-			}
+			retry.Sleep(ctx, statusInterval)
 		case <-ctx.Done():
 		}
 	}
