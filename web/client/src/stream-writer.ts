@@ -190,7 +190,8 @@ export class StreamWriter {
     const { result } = this;
     try {
       if (result) {
-        this.finished.resolve(await this.sendFinish(room, id, { ...packButtons(result, data), body: result.body ?? this.written }));
+        const end: StreamEnd = { ...packButtons(result, data), body: result.body ?? this.written, writer: this.name };
+        this.finished.resolve(await bindApi(this.core.http).finishStream(room, id, end));
         this.release();
         return true;
       }
@@ -210,13 +211,6 @@ export class StreamWriter {
     const empty = this.result && !(this.result.body ?? this.written).trim() && hasCode(e, "invalid_field");
     if (empty) await this.core.api.deleteMessage(room, id).catch(() => undefined);
     return e;
-  }
-
-  /** A server of v0.5.0 or earlier refuses the writer's name as an unknown field. */
-  private sendFinish(room: string, id: string, end: StreamEnd): Promise<Message> {
-    const api = bindApi(this.core.http);
-    const isOlder = (e: unknown): boolean => e instanceof ServerError && e.fields.some((f) => f.field === "writer" && f.code === "unknown");
-    return api.finishStream(room, id, { ...end, writer: this.name }).catch((e: unknown) => (isOlder(e) ? api.finishStream(room, id, end) : Promise.reject(e)));
   }
 
   private async sendText(id: string): Promise<void> {

@@ -85,10 +85,10 @@ test.each([
   expect(second!["nonce"] === first!["nonce"]).toBe(repeats);
 });
 
-test.each([["unknown", "Paid"], ["stale", "refused"]])("if a node calls the version %s, the result is %s", async (code, result) => {
+test("a stale press is refused, and is not repeated", async () => {
   await server.accept();
-  const refusal = Object.assign(new Response(null, { status: 400 }), { text: async () => JSON.stringify({ errors: [{ field: "version", code }] }) });
-  server.onRequest = ({ body }) => (body["version"] ? refusal : { body: "Paid" });
-  expect(await server.client.press(offer("Pay 10"), "pay").then((a) => a.body, () => "refused")).toBe(result);
-  expect(new Set(presses().map((p) => p["nonce"])).size).toBe(1);
+  const fields = [{ field: "version", code: "stale" }];
+  server.onRequest = () => Object.assign(new Response(null, { status: 409 }), { text: async () => JSON.stringify({ code: "conflict", errors: fields }) });
+  await expect(server.client.press(offer("Pay 10"), "pay")).rejects.toMatchObject({ fields });
+  expect(presses()).toHaveLength(1);
 });

@@ -398,14 +398,6 @@ describe("writing a stream", () => {
     expect(appends()).toHaveLength(1);
   });
 
-  test("an older server gets the finish without the writer's name", async () => {
-    const writer = await start();
-    const { onRequest } = server;
-    const unknown = { text: async () => JSON.stringify({ code: "invalid_field", errors: [{ field: "writer", code: "unknown" }] }) };
-    server.onRequest = (r) => (r.body["writer"] ? Object.assign(new Response(null, { status: 422 }), unknown) : onRequest(r));
-    expect(await writer.finish({ body: "whole" })).toMatchObject({ body: "whole" });
-  });
-
   test("a deleted message stops the source", async () => {
     const writer = await start();
     refuse = { type: "error", code: "not_found", message: "gone" };

@@ -50,7 +50,7 @@ test("a confirmed body is a copy of the latest, and any other response ends it",
   expect(await get("/a", tagged("1"))).toEqual({ etags: [""], body: ["1"] });
   ((await get("/a", tagged("2"))).body as string[]).pop();
   expect(await get("/a", { status: 304 })).toEqual({ etags: ["2"], body: ["2"] });
-  expect(await get("/a")).toEqual({ etags: ["2"], body: "plain" }); // an older node
+  expect(await get("/a")).toEqual({ etags: ["2"], body: "plain" }); // a response without an ETag
   expect((await get("/a")).etags).toEqual([""]);
   expect((await get("/rooms/R/messages?before=01")).etags).toBeUndefined();
 });

@@ -5,7 +5,7 @@ import { base } from "./base-path.ts";
 import { buildOf, cachePrefix, lockOf, type Asked, type Clicked } from "./build.ts";
 
 const lookEvery = 3_600_000;
-/** Workers of older releases never reply, nor does one whose request fails. */
+/** A worker whose request fails never replies. */
 const replyTimeout = 10_000;
 
 let registration: ServiceWorkerRegistration | undefined;

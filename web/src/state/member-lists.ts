@@ -11,7 +11,7 @@ import { SortedMembers } from "./sorted-members.ts";
 
 const maxWatched = 8;
 const linger = 60_000;
-const lifetime = 600_000; // an older server does not say that an account was disabled
+const lifetime = 600_000; // while no room is on screen, no event says that an account was disabled
 
 export class MemberLists implements Part {
   /** By room: the list of the latest one, if that is large. */

@@ -1,6 +1,6 @@
 // Loads the members of a small room whose names look alike, so that `UserNames` tells them apart without a member list.
 
-import { hasCode, type NamesakeList, type Notice, type User } from "@klatch/client";
+import type { NamesakeList, Notice, User } from "@klatch/client";
 import { SignalMap, type ClientCore, type Part } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 
@@ -23,13 +23,12 @@ export class Namesakes implements Part {
   readonly changes = signal(0);
   private readonly current = new Set<string>(); // rooms that are loaded or loading, and have missed no change
   private readonly running = new Set<string>();
-  private olderNode = false;
 
   constructor(private readonly core: ClientCore) {}
 
-  /** Reports whether a room's member list has to serve instead, or is there anyway. A direct room is named after its members. */
+  /** Reports whether a room's member list is there anyway, and serves instead. A direct room is named after its members. */
   usesList(room: string): boolean {
-    return this.olderNode || this.core.members.current.has(room) || Boolean(this.core.store.rooms.peek(room)?.direct);
+    return this.core.members.current.has(room) || Boolean(this.core.store.rooms.peek(room)?.direct);
   }
 
   /** Loads a room's namesakes and its roster, unless they are current. */
@@ -61,7 +60,6 @@ export class Namesakes implements Part {
 
   apply(n: Notice): void {
     const before = this.current.size;
-    if (n.type === "ready") this.olderNode = false;
     if (n.type === "ready" || n.type === "reset") this.current.clear(); // no replay has new names
     if (n.type === "member_joined" || n.type === "member_left") this.current.delete(n.room);
     if (n.type === "room_updated") this.current.delete(n.id); // it may have been large, and reported no changes
@@ -88,9 +86,8 @@ export class Namesakes implements Part {
         if (page.next) void members.need(room); // so many make up much of the list
         list = page;
       });
-    } catch (e) {
+    } catch {
       if (closed.aborted) return undefined;
-      this.olderNode ||= hasCode(e, "not_found");
       if (store.connection.peek() === "online" && store.rooms.peek(room)?.role) void members.need(room);
     }
     return list;

@@ -88,7 +88,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
     return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, !r.archived, !r.announcement, r.slow_mode_s ?? 0].join() : "";
   });
   effect(() => {
-    if (account.value && !store.watching) void open.value; // an older server may not tell a user of their new role
+    if (account.value && !store.watching) void open.value; // with long-polling, only a small room tells a user of their new role
     return account.value ? untracked(() => load("")) : undefined;
   });
   effect(() => (room.value ? untracked(() => load(open.value)) : undefined));

@@ -75,7 +75,7 @@ test.each([{ muted: true }, { level: "mentions" }] as const)("in a direct room w
   expect(request).not.toHaveBeenCalled();
   chat.roomPreferences.set("D", preference);
   expect(await Promise.all([...replies, direct].map(isCall))).toEqual([true, false, false]);
-  request.mockRejectedValue(new ServerError("not_found", "")); // an older node
+  request.mockRejectedValue(new ServerError("unavailable", ""));
   expect(await isCall(replies[1]!)).toBe(true);
 });
 

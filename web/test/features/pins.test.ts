@@ -37,7 +37,7 @@ test("the late list of another room is ignored", async () => {
   expect([...pins.by.value.keys()]).toEqual(["b"]);
 });
 
-test("pins stay unknown on a server without them", async () => {
+test("pins stay unknown until a request succeeds", async () => {
   const waiting = server();
   const pins = new Pins(() => undefined, api.pins);
   let shown = pins.show("tea");

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Asked } from "../../src/offline/build.ts";
 
-/** A waiting worker. Without a build it never replies, like those of older releases. */
+/** A waiting worker. Without a build it never replies. */
 class Worker extends EventTarget {
   state = "installed";
   readonly asked: string[] = [];
@@ -53,7 +53,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test("a rollback to a worker that never replies is offered, and loaded after its activation", async () => {
+test("a worker that never replies is offered, and loaded after its activation", async () => {
   const older = new Worker();
   const { ServiceWorkerClient, registration, reload, newVersion } = await start(older);
   await vi.advanceTimersByTimeAsync(10_000);

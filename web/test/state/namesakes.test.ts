@@ -19,7 +19,7 @@ afterEach(() => {
 });
 
 /** Opens a room in which only Mallory has written. `read` returns the last parts of the paths that were read since its last call. */
-async function open(change: { name?: string; member?: boolean; olderNode?: boolean } = {}) {
+async function open(change: { name?: string; member?: boolean; fails?: boolean } = {}) {
   vi.useFakeTimers();
   const [ada, mallory] = [user("ada", "Ada Lovelace"), user("mallory", change.name ?? "Mallory")];
   const members = change.member === false ? [ada] : [ada, mallory];
@@ -34,7 +34,7 @@ async function open(change: { name?: string; member?: boolean; olderNode?: boole
       members: { items: members },
       people: { items: [{ user: mallory }] },
       blocks: { users: [], rooms: [] },
-      namesakes: change.olderNode ? undefined : names.length > 0 ? { items: members.filter((m) => names.some((name) => alike(m, name))) }
+      namesakes: change.fails ? undefined : names.length > 0 ? { items: members.filter((m) => names.some((name) => alike(m, name))) }
         : { items: members.filter((m) => members.some((other) => other !== m && alike(m, other.display_name))), members: members.map((m) => m.id), version: JSON.stringify(members) },
     };
     if (/^(namesakes|members|people)$/.test(kind)) paths.push(kind);
@@ -82,11 +82,11 @@ test("so does one who joins again with such a name", async () => {
   expect(title()).toBe("Ada Lovelace @mallory");
 });
 
-test("an older node's member list serves instead", async () => {
-  const { shown, read, title } = await open({ name: "Ada Lovelace", olderNode: true });
+test("after a failure, the member list of that room serves instead", async () => {
+  const { shown, read, title } = await open({ name: "Ada Lovelace", fails: true });
   expect([await read(), title()]).toEqual([["namesakes", "members"], "Ada Lovelace @mallory"]);
   shown.value = "B";
-  expect(await read()).toEqual(["members"]);
+  expect(await read()).toEqual(["namesakes", "members"]);
 });
 
 test("names are read again only if they have changed during an absence", async () => {

@@ -14,7 +14,7 @@ function isButton(element: unknown): element is Button {
   return typeof label === "string" && (url ? typeof url === "string" && /^https?:\/\//i.test(url) : typeof value === "string");
 }
 
-/** Returns the buttons to show with a message. Older servers accept any data, so only valid buttons of bots count. */
+/** Returns the buttons to show with a message. Stored messages may have any data, so only valid buttons of bots count. */
 export function buttonsOf(m: Pick<Message, "data" | "system" | "stream" | "deleted">, author: Pick<User, "bot"> | undefined): Button[] {
   const all = (m.data as Data)?.klatch?.buttons;
   if (!Array.isArray(all) || !(m.system || author?.bot) || m.deleted || m.stream === "open") return [];

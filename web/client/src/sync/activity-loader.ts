@@ -344,7 +344,7 @@ export class ActivityLoader implements Part {
       this.outdated = true;
       this.error.value = e as Error;
       this.notBefore = performance.now() + (e instanceof OfflineError ? 0 : Math.max(retryDelay, retryAfter(e)));
-      // A node of an earlier version refuses the frame. The next `ready` or event tries again.
+      // After any other error, the next `ready` or event tries again.
       if (isTemporary(e) && this.core.store.connection.peek() === "online") this.schedule(retryDelay);
       if (!(e instanceof OfflineError)) this.core.report("activity", e);
     }));

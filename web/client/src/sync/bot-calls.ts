@@ -1,6 +1,5 @@
 import type { ClientCore } from "../client-core.ts";
 import type { Part } from "../part.ts";
-import { ServerError } from "../protocol/errors.ts";
 import type { BotAnswer, CommandRequest, Message, MessageVersion } from "../protocol/types.ts";
 import { messagePath, roomPath } from "../transport/core-api.ts";
 import { newNonce } from "./outbox.ts";
@@ -9,9 +8,6 @@ const retryWindow = 600_000; // after that, the same request is a new one
 
 /** A message as the user saw it, or only its ids. */
 export type PressedMessage = Pick<Message, "room" | "id"> & Partial<Pick<Message, "body" | "data">>;
-
-/** Nodes up to v0.5.0 refuse the field. The next request may reach a newer node, so the client does not remember that. */
-const knowsNoVersions = (e: unknown): boolean => e instanceof ServerError && e.fields.some((f) => f.field === "version" && f.code === "unknown");
 
 type Offer = { klatch?: { buttons?: unknown; stale_when?: unknown } | null };
 
@@ -56,10 +52,7 @@ export class BotCalls implements Part {
     const key = path + JSON.stringify([body, offer]);
     const nonce = unanswered.get(key)?.nonce ?? newNonce();
     unanswered.set(key, { nonce, at: Date.now() });
-    const answer = await http.request<BotAnswer>("POST", path, { nonce, ...body, version }).catch((e: unknown) => {
-      if (!knowsNoVersions(e) || closed.aborted) throw e;
-      return http.request<BotAnswer>("POST", path, { nonce, ...body });
-    });
+    const answer = await http.request<BotAnswer>("POST", path, { nonce, ...body, version });
     if (closed.aborted) throw closed.reason; // the next user must not see it
     unanswered.delete(key);
     return answer;

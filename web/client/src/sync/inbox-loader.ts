@@ -218,12 +218,10 @@ export class InboxLoader implements Part {
     }
   }
 
-  /** An older server ignores the ids, and lists all rooms. */
+  /** Large entries may take several pages. */
   private async loadNamed(rooms: string[]): Promise<void> {
-    const wanted = new Set(rooms);
-    for (let after: string | null = ""; after !== null && wanted.size > 0; ) {
+    for (let after: string | null = ""; after !== null; ) {
       const page: Inbox = await this.page(after, maxPageSize, rooms);
-      for (const { id } of page.items) wanted.delete(id);
       after = page.next;
     }
   }

@@ -134,7 +134,6 @@ export class Screen {
     const position = this.http.written;
     const response = this.request({ type: "get", paths, ...(position && { position }), ...(this.interactive && { interactive: true }) });
     const cancel = (): void => {
-      // An older server refuses the frame.
       if (this.connection.watching && reads.every((r) => r.signal?.aborted)) this.connection.request({ type: "cancel", paths }).catch(() => {});
     };
     const settled = (): void => reads.forEach((r) => r.signal?.removeEventListener("abort", cancel));

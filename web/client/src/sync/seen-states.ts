@@ -96,7 +96,7 @@ export class SeenStates {
     this.unsent.delete(key);
     if (change.ranges?.length) this.sending(key);
     markers.sendNow();
-    // What is refused, as by a node of an earlier version, is unread again.
+    // What is refused is unread again.
     const retry = await connection.request({ type: "mark_seen", room, data: { ...change, ...(thread && { thread }) } }).then(() => false, isTemporary);
     if (closed.aborted) return;
     if (retry) {

@@ -18,7 +18,7 @@ export async function markActivityRead(chat: Chat, activity: ActivityLoader): Pr
   const { core } = chat.client;
   const { closed } = core;
   if ((await storeMarkers(core, [...markers.values()])) || closed.aborted) return;
-  // The client's own markers wait for a connection, and every node takes them.
+  // The client's own markers wait for a connection.
   for (const e of entries) activity.readEntry(e);
   for (const r of rooms) if (chat.store.rooms.peek(r.id)?.last?.id === r.last?.id) reading?.markRead(r.id);
 }

@@ -89,7 +89,7 @@ function Ownerless() {
     let current = true;
     sample<AdminRoom>("/admin/rooms", { kind: "ownerless" }, listed).then(
       ({ items }) => current && (rooms.value = items),
-      () => undefined, // an older node lacks the filter
+      () => undefined, // the overview works without this list
     );
     return () => void (current = false);
   }, [revision.value]);

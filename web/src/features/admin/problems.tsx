@@ -25,7 +25,7 @@ export function Problems({ full = false }: { full?: boolean }) {
       list.value = next;
       failed.value = false;
     };
-    return poll(interval, () => load().catch(() => void (failed.value = true))); // an older node has no list
+    return poll(interval, () => load().catch(() => void (failed.value = true)));
   }, []);
   if (!list.value || (!full && list.value.problems.length === 0)) return null;
   const { problems, unchecked, subscribed } = list.value;

@@ -18,7 +18,7 @@ function fieldsOf(s: SelfServiceSettings): Field[] {
 /** Adds to a form what people may change about their own accounts. `save` returns the form's other values. */
 export function useSelfService(): { fields: Field[]; save: (values: Values) => Promise<Values> } {
   const stored = useSignal<SelfServiceSettings | null>(null);
-  useEffect(() => void get<SelfServiceSettings>(path).then((s) => (stored.value = s), () => undefined), []); // an older node has none
+  useEffect(() => void get<SelfServiceSettings>(path).then((s) => (stored.value = s), () => undefined), []); // after a failure the form works without these settings
   const fields = stored.value ? fieldsOf(stored.value) : [];
   return {
     fields,

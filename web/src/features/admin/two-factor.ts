@@ -13,7 +13,7 @@ const path = "/admin/two-factor";
 /** Adds to a form who must have a second factor. `save` returns the form's other values. */
 export function useFactorRequirement(): { fields: Field[]; save: (values: Values) => Promise<Values> } {
   const stored = useSignal<FactorRequirement | null>(null);
-  useEffect(() => void get<FactorRequirement>(path).then((s) => (stored.value = s), () => undefined), []); // an older node has none
+  useEffect(() => void get<FactorRequirement>(path).then((s) => (stored.value = s), () => undefined), []); // after a failure the form works without this setting
   const value = stored.value?.required_of;
   const options = [["nobody", words.nobody], ["admins", words.administrators], ["everyone", words.everyone]] as const;
   return {

@@ -1,6 +1,5 @@
 // Signing in at the server's identity provider, if it has one.
 
-import { ServerError } from "@klatch/client";
 import { signal, useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/dialog-words.ts";
@@ -70,10 +69,7 @@ export function ProviderButton({ invite, leaving, signedIn }: ProviderButtonProp
       if (!(await chat.maySignIn())) return;
       leaving?.();
       if (!["room", "mail", "admin", "activity"].includes(route.peek().kind)) return await goToProvider({ invite, afresh });
-      await goToProvider({ afresh, target: signOnTarget() }).catch((e: unknown) => {
-        if (!(e instanceof ServerError)) throw e;
-        return goToProvider({ afresh }); // an older node refuses the field
-      });
+      await goToProvider({ afresh, target: signOnTarget() });
     } catch (e) {
       error.value = sentence(errorText(e));
     }

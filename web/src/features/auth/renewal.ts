@@ -70,7 +70,7 @@ async function ask(chat: Chat): Promise<void> {
   try {
     response = await chat.client.api.request<SessionRenewal>("POST", "/me/renewal");
   } catch {
-    return; // offline, or a node of an earlier release; the connection notices a session that has ended
+    return; // the connection notices a session that has ended
   }
   if (asked !== version) return;
   retryAt = 0;

@@ -1,6 +1,6 @@
 // Slash commands. A room's list loads when the user types a slash, so no start and no event costs a request.
 
-import { hasCode, type RoomCommand } from "@klatch/client";
+import type { RoomCommand } from "@klatch/client";
 import { BotCalls, type ClientCore, type Part } from "@klatch/client/core";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
@@ -28,7 +28,6 @@ class CommandList implements Part {
     try {
       return (await this.core.http.request<{ items: RoomCommand[] }>("GET", `/rooms/${room}/commands`)).items;
     } catch (e) {
-      if (hasCode(e, "not_found")) return []; // an older server
       this.clear();
       throw e;
     }

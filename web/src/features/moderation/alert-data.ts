@@ -1,6 +1,6 @@
 import type { Message } from "@klatch/client";
 
-/** Alerts of older servers have no ids. */
+/** Alerts that earlier releases stored have no ids. */
 interface AlertData {
   event?: unknown;
   room?: string;

@@ -28,7 +28,7 @@ export async function notifies(chat: Chat, m: Message, follows: (root: string) =
     const { reason } = await chat.client.api.request<{ reason?: string }>("GET", `/rooms/${m.room}/messages/${m.id}/notification`);
     return Boolean(reason);
   } catch {
-    return follows(root); // an older node, or no connection
+    return follows(root); // as without a connection
   }
 }
 

@@ -8,7 +8,7 @@ import { none, pinners } from "./slot.ts";
 export class Pins {
   /** The user who pinned each message; "" for the operator. */
   readonly by = signal(none);
-  /** False until the server has listed the pins. An older server never does. */
+  /** False until the server has listed the pins. */
   readonly known = signal(false);
   /** Counts the edits of pinned messages. */
   readonly edits = signal(0);

@@ -16,7 +16,7 @@ export class Retentions implements Part {
     if (this.requests.has(room) && store.watching && store.rooms.peek(room)?.role) return;
     const request: Promise<unknown> = api.request<RoomRetention>("GET", `/rooms/${room}/retention`).then(
       (retention) => this.requests.get(room) === request && this.byRoom.set(room, retention),
-      () => this.requests.delete(room), // a node of an earlier version has no retention; after other errors the next connection asks again
+      () => this.requests.delete(room), // the next connection asks again
     );
     this.requests.set(room, request);
   }

@@ -1,6 +1,6 @@
 // Where the user is signed in, and the MCP clients that they have connected.
 
-import { hasCode, type OAuthGrant, type OAuthGrantList, type Session } from "@klatch/client";
+import type { OAuthGrant, OAuthGrantList, Session } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/dialog-words.ts";
@@ -9,15 +9,6 @@ import { errorText, sentence } from "../../state/error-text.ts";
 import { briefTime } from "../../text/brief-time.ts";
 import { GrantRow } from "../oauth/grant-row.tsx";
 import { agentOf } from "./user-agent.ts";
-
-async function loadGrants(): Promise<readonly OAuthGrant[]> {
-  try {
-    return (await api.request<OAuthGrantList>("GET", "/me/grants")).items;
-  } catch (e) {
-    if (hasCode(e, "not_found")) return []; // an older node lists them as sessions
-    throw e;
-  }
-}
 
 export function Sessions() {
   const list = useSignal<readonly Session[] | null>(null);
@@ -34,8 +25,8 @@ export function Sessions() {
     }
   };
   const load = async (): Promise<void> => {
-    const [sessions, granted] = await Promise.all([api.sessions(), loadGrants()]);
-    grants.value = granted;
+    const [sessions, granted] = await Promise.all([api.sessions(), api.request<OAuthGrantList>("GET", "/me/grants")]);
+    grants.value = granted.items;
     list.value = sessions.items;
   };
   const end = (revoke: () => Promise<void>, done = words.sessionsEnded): Promise<void> =>

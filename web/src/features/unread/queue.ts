@@ -106,7 +106,7 @@ export class Queue {
     this.markingAll.value = true;
     await storeMarkers(this.chat.client.core, items);
     this.marked.value = [];
-    // Events have removed them by now, unless the page is offline, or the node is of an earlier version.
+    // Events have removed them by now, unless a request has failed.
     for (const [i, { key, last }] of all.entries()) {
       if (closed.aborted || !this.all.peek().some((c) => c.key === key && c.last === last)) continue;
       this.markRead(key, undefined);
