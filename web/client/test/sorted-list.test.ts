@@ -21,17 +21,11 @@ test("a sorted list is a map in order, whatever is done to it", () => {
     const key = `k${random(40)}`;
     // Orders are unique to a key, as message ids are.
     const item = { key, order: `${random(9)}${key}`, value: i };
-    const op = random(3);
-    if (op === 0) {
+    if (random(3) > 0) {
       list.add(item);
       model.set(key, item);
-    } else if (op === 1) {
-      expect(list.remove(key)).toBe(model.delete(key));
     } else {
-      const change = (old: Item): Item => ({ ...old, order: item.order, value: i });
-      const had = model.get(key);
-      expect(list.update(key, change)).toBe(had !== undefined);
-      if (had) model.set(key, change(had));
+      expect(list.remove(key)).toBe(model.delete(key));
     }
     expect(list.get(key)).toEqual(model.get(key));
     const sorted = [...model.values()].sort((a, b) => (a.order < b.order ? -1 : 1));

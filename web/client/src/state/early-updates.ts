@@ -56,10 +56,6 @@ export class EarlyUpdates {
     this.updates.clear();
   }
 
-  get size(): number {
-    return this.updates.size;
-  }
-
   /** Returns a message with its updates applied, or null if it was removed. */
   take(m: Message): Message | null {
     const t = this.updates.get(m.id);

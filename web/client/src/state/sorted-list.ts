@@ -31,14 +31,6 @@ export class SortedList<T> {
     this.orders.set(key, order);
   }
 
-  /** Replaces the item with a key, and reports whether there was one. */
-  update(key: string, change: (t: T) => T): boolean {
-    const item = this.get(key);
-    if (item === undefined) return false;
-    this.add(change(item));
-    return true;
-  }
-
   remove(key: string): boolean {
     const order = this.orders.get(key);
     if (order === undefined) return false;

@@ -25,7 +25,6 @@ export class HistoryLoader {
   readonly resumed = signal(0);
   /** Is called with each request for a page with details. */
   requested: ((page: Promise<Page>) => void) | undefined;
-  private prefetched: (() => void) | null = null;
   private readonly pauses = new Map<string, ReturnType<typeof setTimeout> | undefined>(); // by key
   private readonly sparse = new Set<string>(); // keys whose last page was mostly hidden: the next one is larger
   private readonly running = new Map<string, Promise<void>>(); // by key
@@ -69,25 +68,6 @@ export class HistoryLoader {
       t.addAround(anchor, p);
       if (t.anchor) t.showAround(anchor, false);
     });
-  }
-
-  /** Requests the newest page before the user is known. If it arrives first, it waits for `showPrefetched`. */
-  prefetch(room: string): Promise<void> {
-    return this.fetch(room, {}).then(
-      (p) => {
-        this.prefetched = () => {
-          this.lookup.authorsOf(p);
-          this.store.timeline(room).addPrefetched(p);
-        };
-        if (this.store.me.peek()) this.showPrefetched();
-      },
-      () => undefined, // the next request reports the error
-    );
-  }
-
-  showPrefetched(): void {
-    this.prefetched?.();
-    this.prefetched = null;
   }
 
   async older(key: string, size?: { limit: number }): Promise<void> {
