@@ -27,6 +27,6 @@ export { Reading } from "./sync/reading.ts";
 export { UserGuard } from "./sync/user-guard.ts";
 export { Validators } from "./sync/validators.ts";
 export { bindApi } from "./transport/api.ts";
-export { backoff } from "./transport/backoff.ts";
+export { backoff, doublingDelay } from "./transport/backoff.ts";
 export { Http } from "./transport/http.ts";
 export { TokenCache, type TokenFunction } from "./transport/token.ts";

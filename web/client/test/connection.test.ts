@@ -160,7 +160,7 @@ test("a try that was begun before the sleep is given up as soon", () => {
 });
 
 test("backoff doubles up to half a minute, half of it jitter", () => {
-  expect([0, 1, 2, 10, 99].map((n) => backoff(n, () => 1))).toEqual([500, 1000, 2000, 30_000, 30_000]);
+  expect([0, 1, 2, 10, 9999].map((n) => backoff(n, () => 1))).toEqual([500, 1000, 2000, 30_000, 30_000]);
   expect(backoff(3, () => 0)).toBe(2000);
 });
 

@@ -5,7 +5,7 @@
 // returns has its height at once. None is stored on disk.
 
 import { hasCode, type Message, type Notice, type Page, type Poll, type ServerPollResults } from "@klatch/client";
-import type { ChatStore, ClientCore, Part } from "@klatch/client/core";
+import { doublingDelay, type ChatStore, type ClientCore, type Part } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 
 export type MessageRef = Pick<Message, "room" | "id">;
@@ -78,13 +78,13 @@ export class Detail<T = unknown> {
     this.due = true;
     if (this.busy) return;
     this.busy = true;
-    for (let pause = firstPause; this.due && this.views > 0; pause = Math.min(2 * pause, longestPause)) {
+    for (let round = 0; this.due && this.views > 0; round++) {
       const before = JSON.stringify(this.result.peek());
       this.due = false;
       await this.load();
       // Behind a load balancer, the node that responds may not have the change yet.
-      if (!this.store?.watching && pause === firstPause && before === JSON.stringify(this.result.peek())) this.due = true;
-      await new Promise((done) => setTimeout(done, pause));
+      if (!this.store?.watching && round === 0 && before === JSON.stringify(this.result.peek())) this.due = true;
+      await new Promise((done) => setTimeout(done, doublingDelay(round, firstPause, longestPause)));
     }
     this.busy = false;
   }

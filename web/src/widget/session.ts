@@ -5,7 +5,7 @@
 // so that alone hides nothing. The session outlasts its last element for a while, to send what is waiting.
 
 import { hasCode } from "@klatch/client";
-import { isTemporary, TokenCache, UserGuard, type TokenFunction } from "@klatch/client/core";
+import { doublingDelay, isTemporary, TokenCache, UserGuard, type TokenFunction } from "@klatch/client/core";
 import { batch, computed, signal } from "@preact/signals";
 import { BaseChat } from "../state/base-chat.ts";
 import type { Chat } from "../state/chat.ts";
@@ -35,7 +35,7 @@ let settled: { elements: Widget[]; url?: string | undefined } = { elements: [] }
 let closing: ReturnType<typeof setTimeout> | undefined;
 let retrying: ReturnType<typeof setTimeout> | undefined;
 let pausing: ReturnType<typeof setTimeout> | undefined;
-let pause = 0;
+let checksInRow = 0;
 let checkedAt = 0;
 let doubts = 0; // numbers them
 let lastResolved = 0;
@@ -107,7 +107,8 @@ function checkSoon(): void {
   if (guard.isSure) return;
   guard.check();
   const checked = doubts;
-  pause = Date.now() - checkedAt > 2 * longestPause ? firstPause : Math.min(2 * pause, longestPause);
+  if (Date.now() - checkedAt > 2 * longestPause) checksInRow = 0;
+  const pause = doublingDelay(checksInRow++, firstPause, longestPause);
   checkedAt = Date.now();
   pausing = setTimeout(() => {
     pausing = undefined;

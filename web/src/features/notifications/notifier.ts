@@ -5,7 +5,7 @@
 // Every page keeps the same times, and shows the notification itself if no push has: see unseen.ts.
 
 import { hasCode, type Message } from "@klatch/client";
-import { ActivityLoader, timelineKey } from "@klatch/client/core";
+import { ActivityLoader, doublingDelay, timelineKey } from "@klatch/client/core";
 import { effect, untracked } from "@preact/signals";
 import type { NotificationData } from "../../offline/build.ts";
 import { isWatched, mayBeWatched, onWatched } from "../../state/attention.ts";
@@ -135,15 +135,14 @@ export class Notifier {
   /** A new connection may belong to a new sign-in, which has no subscription yet. */
   private followSubscription(): void {
     const { chat } = this;
-    let delay = firstRetry;
+    let failures = 0;
     const update = (): void => {
       updateSubscription(chat).then(
-        () => (delay = firstRetry),
+        () => (failures = 0),
         (e: unknown) => {
           failed("The push subscription")(e);
           clearTimeout(this.retry);
-          this.retry = setTimeout(update, delay);
-          delay = Math.min(2 * delay, longestRetry);
+          this.retry = setTimeout(update, doublingDelay(failures++, firstRetry, longestRetry));
         },
       );
     };
