@@ -67,7 +67,7 @@ func TestDeletedTextLeavesBrowser(t *testing.T) {
 	ada.Run(browsertest.OnNewDocument(`{
 		const plain = fetch;
 		window.sources = new Set();
-		// As with an older server, the page reads over HTTP.
+		// Without watching, as with long-polling, the page reads over HTTP.
 		WebSocket.prototype.send = ((send) => function (data) { send.call(this, JSON.stringify({ ...JSON.parse(data), watch: undefined })) })(WebSocket.prototype.send);
 		window.fetch = (...args) => plain(...args).then((r) => (sources.add(r.headers.get("X-Cache")), r));
 		HTMLAnchorElement.prototype.click = ((click) => function () { this.download ? (window.saved = this.download) : click.call(this) })(HTMLAnchorElement.prototype.click);

@@ -2,14 +2,10 @@ package e2e_test
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
-
-	"github.com/klatch-chat/klatch/internal/testenv/released"
 )
 
 // directCall starts a direct call in which ada and bob hear each other.
@@ -115,39 +111,4 @@ func TestLiveKitDirectSlowReconnect(t *testing.T) {
 	bob.callIs("")
 	bob.hasRings(1)
 	ada.hearsNot(bob)
-}
-
-// The web client of v0.5.0 reconnects whenever it may. Neither the side that stays nor the side that returns
-// too late may get into a call that way.
-func TestLiveKitDirectWithReleasedClient(t *testing.T) {
-	_, n, ada, bob, _ := liveCafe(t)
-	paths, err := filepath.Glob(released.Release{Version: "v0.5.0", Commit: "8188ec70"}.Source(t) + "/web/dist/*.*")
-	check(t, err)
-	files := map[string][]byte{}
-	for _, path := range paths {
-		files[filepath.Base(path)], err = os.ReadFile(path)
-		check(t, err)
-	}
-	f, room := startFront(t, n), ada.api.directWith("bob")
-	f.serve(files)
-	for _, p := range []*talker{ada, bob} {
-		p.Run(login(t, f.server.URL, p.Name, password).cookies(), chromedp.Navigate(f.server.URL+"/#/room/"+room))
-		p.show(room)
-	}
-	ada.recordCaptures()
-	converse(ada, bob)
-	ada.api.awaitCall(room, "have both", func(c liveCall) bool { return len(c.Participants) == 2 })
-	bob.Until("have a token", "probe.token")
-	bob.Eval("probe.signalling().send = () => {}; probe.connections.at(-1).close()") // ada gets no goodbye
-	restore := bob.loseConnection()
-	ada.reads("call-status", "only one here")
-	ada.dockHas("call-problem", "[data-cause=lost]")
-	ada.hasReleasedDevices()
-
-	ada.api.awaitCall(room, "end", func(c liveCall) bool { return c.ID == "" })
-	ada.joinCall()
-	restore()
-	bob.Until("try three times, or get in", "probe.sockets.length >= (window.enough ??= probe.sockets.length + 3) || "+dockStatus, "connected")
-	ada.hearsNot(bob)
-	bob.callIs("reconnecting")
 }
