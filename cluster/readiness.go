@@ -191,6 +191,5 @@ func (c *Cluster) peerHealthLocked() (healthy, unknown bool) {
 
 // writable reports whether the store takes writes. The store looks at most once a second.
 func (c *Cluster) writable() bool {
-	s, ok := c.store.(interface{ Writable() error })
-	return !ok || s.Writable() == nil
+	return c.store.Writable() == nil
 }

@@ -114,7 +114,7 @@ func (c *Cluster) askSnapshot(s *snapshotTransfer) {
 	}
 	l := s.from
 	c.log.Info("far behind: taking a snapshot", "from", l.peer, "behind", l.peerStatus.Load().position.Behind(c.store.Position()))
-	l.send(append([]byte{byte(frameSnapshot)}, peering.SeedIndexVersion(receiver)...))
+	l.send(append([]byte{byte(frameSnapshot)}, receiver.IndexVersion()...))
 }
 
 // receiveChunk handles the next chunk of a snapshot; an empty one is the end.
@@ -224,8 +224,8 @@ func (l *link) nextChunk(indexes string) (b []byte, err error) {
 		}
 	}
 	b, err = l.out.snapshot.Next()
-	if s, ok := l.out.snapshot.(peering.IndexedSnapshot); ok && errors.Is(err, io.EOF) && s.IndexVersion() == indexes {
-		return peering.NextIndex(s, l.cluster.log)
+	if errors.Is(err, io.EOF) && l.out.snapshot.IndexVersion() == indexes {
+		return peering.NextIndex(l.out.snapshot, l.cluster.log)
 	}
 	return b, err
 }

@@ -12,18 +12,12 @@ import (
 // TheOperator is the identity of requests that arrive through the control socket.
 var TheOperator = &Identity{Operator: true}
 
-// AccountStates looks up rights, in the store or in a batch that is being filled.
-type AccountStates interface {
-	User(ID) (User, error)
-	Standing(ID) (Standing, error)
-}
-
 // Administers returns ErrForbidden for callers who may not manage this server. Protocols use it to
 // refuse them before they read the request. Every function of administration checks again.
 func (e *Engine) Administers(who *Identity) error { return e.AdministersIn(e.store, who) }
 
 // AdministersIn is Administers in the store or in a batch.
-func (e *Engine) AdministersIn(in AccountStates, who *Identity) error {
+func (e *Engine) AdministersIn(in Reader, who *Identity) error {
 	if who == nil || who.scope.HasRooms() || who.scope.delegated() {
 		return ErrForbidden
 	}
@@ -84,7 +78,7 @@ type Standing struct {
 func (e *Engine) CheckAccount(user ID) error { return e.CheckAccountIn(e.store, user) }
 
 // CheckAccountIn is CheckAccount in the store or in a batch.
-func (e *Engine) CheckAccountIn(in AccountStates, user ID) error {
+func (e *Engine) CheckAccountIn(in Reader, user ID) error {
 	if user == SystemUserID {
 		return ErrUnauthorized
 	}

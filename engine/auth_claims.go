@@ -63,7 +63,7 @@ type claimTarget struct {
 
 // resolveClaim resolves a claim in the store or in a batch. It returns ErrNotFound if the claim's room is
 // gone, and a conflict if the claim is ambiguous.
-func (e *Engine) resolveClaim(r State, c roomClaim) (claimTarget, error) {
+func (e *Engine) resolveClaim(r Reader, c roomClaim) (claimTarget, error) {
 	k, err := e.RoomOfKey(r, c.key)
 	if err != nil || k.State == KeyInUse {
 		return claimTarget{id: k.Id, keyed: true, since: k.since}, err
@@ -161,7 +161,7 @@ func (e *Engine) claimedAmongSeveral(who *Identity, c roomClaim) (ID, error) {
 }
 
 // claimPending reports whether a claim has a room to create or to join.
-func (e *Engine) claimPending(r State, user ID, g *grant, c roomClaim) (pending bool, t claimTarget, err error) {
+func (e *Engine) claimPending(r Reader, user ID, g *grant, c roomClaim) (pending bool, t claimTarget, err error) {
 	t, err = e.resolveClaim(r, c)
 	switch {
 	case errors.Is(err, errSeveralRooms): // any conflict
@@ -205,7 +205,7 @@ func (e *Engine) claimPending(r State, user ID, g *grant, c roomClaim) (pending 
 
 // keyTookName returns since for a room whose key is a name. If another private room has or had that
 // name, a token that is older than the room meant that one.
-func (e *Engine) keyTookName(r State, name string, t claimTarget) (Time, error) {
+func (e *Engine) keyTookName(r Reader, name string, t claimTarget) (Time, error) {
 	n, err := e.namesakes(r, name)
 	if err != nil || len(n.rivalsOf(t.id)) == 0 && !n.more {
 		return t.since, err
@@ -219,7 +219,7 @@ func (e *Engine) keyTookName(r State, name string, t claimTarget) (Time, error) 
 
 // joinsPublic reports whether a target is an existing public room. A wrong guess of a node that is
 // behind then reveals nothing.
-func (e *Engine) joinsPublic(r State, t claimTarget) bool {
+func (e *Engine) joinsPublic(r Reader, t claimTarget) bool {
 	if t.missing || e.cfg.AppMode {
 		return false
 	}

@@ -48,7 +48,7 @@ func (s nameSource) after(old nameSource) nameSource {
 }
 
 // renames reports whether a token changes its user's display name. old is the name's present source.
-func (g *grant) renames(r State, u User) (renames bool, old nameSource, err error) {
+func (g *grant) renames(r Reader, u User) (renames bool, old nameSource, err error) {
 	if g.DisplayName == "" || g.DisplayName == u.DisplayName {
 		return false, old, nil
 	}

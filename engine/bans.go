@@ -74,7 +74,7 @@ func newBans(now func() time.Time, spared []netip.Prefix) *BanList {
 }
 
 // load replaces all bans with those of a store.
-func (s *BanList) load(from Registry) error {
+func (s *BanList) load(from Store) error {
 	list, err := from.Bans()
 	if err != nil {
 		return err

@@ -20,52 +20,20 @@ type SharedPage interface {
 	Size() int
 }
 
-// Parts offers a PartCache to the engine. Package storage embeds it, so that its public API does not grow.
-type Parts struct{ partCache PartCache }
-
-// NewParts returns the Parts of a cache.
-func NewParts(c PartCache) Parts { return Parts{c} }
-
-func (p Parts) parts() PartCache { return p.partCache }
-
 // Part returns a value that many responses share, so never change it. Unlike Derived it may be large, and
 // may be built at any call. Each key begins with a word for its kind. build adds to marks what the value
 // depends on, before it reads that. A value for which usable is false is replaced; usable may be nil.
 func Part[T any](e *Engine, key []byte, usable func(*T) bool, build func(marks *Marks) (value *T, size int, err error)) (*T, error) {
-	cache := e.partCache()
-	if cache != nil {
-		v, found := cache.Part(key).(*T)
-		if found && (usable == nil || usable(v)) {
-			return v, nil
-		}
+	cache := e.store.Parts()
+	v, found := cache.Part(key).(*T)
+	if found && (usable == nil || usable(v)) {
+		return v, nil
 	}
 	var marks Marks
 	v, size, err := build(&marks)
 	if err != nil {
 		return nil, err
 	}
-	if cache != nil {
-		cache.SetPart(key, v, size, marks)
-	}
+	cache.SetPart(key, v, size, marks)
 	return v, nil
-}
-
-// partCache returns nil for a store other than that of package storage.
-func (e *Engine) partCache() PartCache {
-	store, ok := e.store.(interface{ parts() PartCache })
-	if !ok {
-		return nil
-	}
-	return store.parts()
-}
-
-// CachesParts reports whether the store has a cache for parts and pages.
-func CachesParts(e *Engine) bool { return e.partCache() != nil }
-
-// WaitForParts returns when the parts and pages that were cached before can be found.
-func WaitForParts(e *Engine) {
-	cache := e.partCache()
-	if cache != nil {
-		cache.Wait()
-	}
 }

@@ -88,29 +88,16 @@ type Marks []Mark
 // Add adds the present version of a subject. Call it before the read.
 func (m *Marks) Add(e *Engine, about Subject) { *m = append(*m, e.store.Mark(about)) }
 
-// AboutServerRecords returns the subject for the server's records of one type. Only package storage
-// changes it: see RecordType.Subject.
+// AboutServerRecords returns the subject for the server's records of one type.
 func AboutServerRecords(typ string) Subject { return aboutName(aboutServerRecords, typ) }
 
-// Subject returns the subject for the server's records of this type. With another store it covers all types.
-func (t RecordType[T]) Subject(e *Engine) Subject {
-	if !HasOwnStore(e) {
-		return About(AboutRecords, ID{}, ID{})
-	}
-	return AboutServerRecords(t.Name)
-}
+// Subject returns the subject for the server's records of this type.
+func (t RecordType[T]) Subject() Subject { return AboutServerRecords(t.Name) }
 
-// HasOwnStore reports whether the store is that of package storage, or embeds it. Other stores change only
-// the subjects of the public API.
-func HasOwnStore(e *Engine) bool {
-	_, adapted := e.store.(*adapter)
-	return !adapted
-}
-
-// AboutDeletedAccounts is the subject for which accounts are deleted, disabled or suspended. It needs HasOwnStore.
+// AboutDeletedAccounts is the subject for which accounts are deleted, disabled or suspended.
 var AboutDeletedAccounts = About('d', ID{}, ID{})
 
-// AboutRecordType returns the subject for an owner's records of one type. It needs HasOwnStore. Use it only for
+// AboutRecordType returns the subject for an owner's records of one type. Use it only for
 // a type that rarely changes: it shares its versions with accounts and rooms.
 func AboutRecordType(owner ID, typ string) Subject {
 	var prefix ID

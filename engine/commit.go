@@ -33,7 +33,7 @@ type write struct {
 
 // committer is the single writer of a node.
 type committer struct {
-	store   FullStore
+	store   Store
 	clock   *Clock
 	origin  Origin // of this node's events; changed by the committer alone
 	publish func([]committed, Position)
@@ -60,7 +60,7 @@ type committed struct {
 	effects Effects
 }
 
-func newCommitter(s FullStore, writer Origin, c *Clock, stats *commitStats, peers Peers, publish func([]committed, Position)) *committer {
+func newCommitter(s Store, writer Origin, c *Clock, stats *commitStats, peers Peers, publish func([]committed, Position)) *committer {
 	k := &committer{
 		store: s, clock: c, origin: writer, publish: publish, peers: peers, stats: stats,
 		stopped: make(chan struct{}),

@@ -9,7 +9,7 @@ import (
 // on.
 type Batch struct {
 	k      *committer
-	Tx     FullTx
+	Tx     Tx
 	seq    uint64
 	events []committed
 	lasts  map[ID]ID // for LastOf
@@ -24,7 +24,7 @@ func (b *Batch) fill(ws []write, errs []error) error {
 	if err != nil {
 		return err
 	}
-	b.Tx = completeTx(tx, b.k.store)
+	b.Tx = tx
 	for i, w := range ws {
 		before := len(b.events)
 		if errs[i] = w.prepare(b); b.broken != nil {
@@ -39,7 +39,7 @@ func (b *Batch) fill(ws []write, errs []error) error {
 }
 
 // Store returns the state before the batch.
-func (b *Batch) Store() FullStore { return b.k.store }
+func (b *Batch) Store() Store { return b.k.store }
 
 // Stamp returns the next time of this node, for writes that need the ID of their event in
 // advance.

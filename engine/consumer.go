@@ -137,9 +137,6 @@ func (e *Engine) Consume(c Consumer) (stop func(), err error) {
 	case e.cfg.Peers != nil && !ok:
 		return nil, errors.New("engine: consumers need Peers that implement Elector")
 	}
-	if e.Requires("RecordReader") != nil {
-		return nil, errors.New("engine: consumers need a Store that implements RecordReader")
-	}
 	r := newConsumer(e, c, elector)
 	if err := e.consumers.add(r); err != nil {
 		r.cancel()

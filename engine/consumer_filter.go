@@ -30,7 +30,7 @@ func (c *consumer) load(entry LogEntry) (*Event, error) {
 // isRestoredLog reports whether an origin is not a node, but a room that was restored from a backup
 // or the repair of such a room (see package storage/backup). Released versions write both, so the
 // first event has to tell. An import counts too.
-func isRestoredLog(s FullStore, o Origin) (bool, error) {
+func isRestoredLog(s Store, o Origin) (bool, error) {
 	if o.Imported() {
 		return true, nil
 	}
@@ -111,7 +111,7 @@ func (c *consumer) awaitReferences(ev *Event) error {
 }
 
 // missingReference returns the ID of an event's room, user, message or parent if the store never had it.
-func missingReference(s FullStore, ev *Event) (ID, error) {
+func missingReference(s Store, ev *Event) (ID, error) {
 	if !ev.Room.IsZero() {
 		if exists, err := s.RoomExists(ev.Room); err != nil || !exists {
 			return ev.Room, err

@@ -53,7 +53,7 @@ type Config struct {
 	BeforePost func(context.Context, MessageDetails) (body string, err error)
 
 	Registration  Registration  // open
-	Password      password.Cost // DefaultPasswordCost
+	Password      password.Cost // password.DefaultCost
 	TokenLifetime time.Duration // 30 days
 	// External verifies tokens of another backend; nil: none are accepted. The engine
 	// may cache an accepted token for a minute, but never past Expires.
@@ -72,7 +72,7 @@ type Config struct {
 	AppUsernames string
 	// ShowSubjects adds the subject of another backend's user to every User and Message, and to the notices
 	// that name a user. Everybody who sees a user then learns it, so leave it off if subjects are e-mail
-	// addresses or otherwise confidential. It needs the Store of package storage.
+	// addresses or otherwise confidential.
 	ShowSubjects bool
 
 	// StrictRooms refuses a post to a direct room whose other accounts are deleted. Except for
@@ -101,9 +101,6 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Store == nil {
 		return c, errors.New("engine: a Store is required")
 	}
-	if _, ok := c.Store.(NameHistory); c.AppMode && !ok {
-		return c, errors.New("engine: AppMode needs a Store that implements NameHistory")
-	}
 	if c.AppUsernames != "" && c.AppUsernames != subjectNames && c.AppUsernames != neutralNames {
 		return c, fmt.Errorf("engine: AppUsernames is %q: want subject or neutral", c.AppUsernames)
 	}
@@ -126,8 +123,7 @@ func (c Config) withDefaults() (Config, error) {
 type Engine struct {
 	// Fixed after Open.
 	cfg        Config
-	store      FullStore
-	missing    []string // the optional interfaces that cfg.Store lacks
+	store      Store
 	log        *slog.Logger
 	now        func() time.Time
 	clock      *Clock
@@ -185,7 +181,7 @@ func Open(cfg Config) (*Engine, error) {
 		return nil, err
 	}
 	e := &Engine{
-		cfg: cfg, log: cfg.Logger, now: cfg.Now,
+		cfg: cfg, store: cfg.Store, log: cfg.Logger, now: cfg.Now,
 		clock:      NewClock(cfg.Now),
 		derived:    newDerivedCache(),
 		readQueues: newReadQueues(),
@@ -201,16 +197,10 @@ func Open(cfg Config) (*Engine, error) {
 		listing:    newListing(),
 		unproven:   make(chan struct{}, unprovenAtOnce),
 	}
-	e.store, e.missing = complete(cfg.Store)
-	if err := e.configureSubjects(); err != nil {
-		return nil, err
-	}
+	e.store.ShowSubjects(cfg.ShowSubjects)
 	e.tuned.Store(newTuned(Tuning{Registration: cfg.Registration, External: cfg.External, UserRate: cfg.UserRate, TrustedProxies: cfg.TrustedProxies}))
 	if e.passwords, err = password.New(cfg.Password, cfg.Rand); err != nil {
 		return nil, err
-	}
-	if len(e.missing) > 0 {
-		e.log.Warn("the store lacks optional interfaces, so some features do not work", "interfaces", e.missing)
 	}
 	rand.Read(e.recordKey[:])
 	if err := e.loadWriter(); err != nil {
@@ -310,7 +300,7 @@ func (e *Engine) publish(events []committed, pos Position) {
 }
 
 // Store returns the store, for queries that need no rights.
-func (e *Engine) Store() FullStore { return e.store }
+func (e *Engine) Store() Store { return e.store }
 
 // Config returns the configuration that the engine was opened with, with its defaults. Do not change it.
 func (e *Engine) Config() *Config { return &e.cfg }

@@ -66,7 +66,7 @@ func (e *Engine) Expire(ctx context.Context, room ID, before Time) (removed int,
 }
 
 // hasExpired reports whether a message is known to have expired.
-func hasExpired(from FullStore, room, message ID) bool {
+func hasExpired(from Store, room, message ID) bool {
 	before, err := from.ExpiredBefore(room)
 	return err == nil && message.Compare(before) < 0
 }

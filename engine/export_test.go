@@ -114,9 +114,6 @@ const DelayCrowd, DelayRounds = delayCrowd, delayRounds
 // ReplayEvents is how many events one step of a replay has.
 const ReplayEvents = replayEvents
 
-// MessageRecordReader is for the check that package storage implements it.
-type MessageRecordReader = messageRecordReader
-
 // LimitMarkerIndex sets the memory for markers in the log index. Call it while nothing is written.
 func (e *Engine) LimitMarkerIndex(bytes int) { e.recent.markers.budget = bytes }
 

@@ -196,7 +196,7 @@ func (e *Engine) admitFiles(user ID, post NewMessage, files []Attachment) error 
 // repeatedFiles returns the files of the message that a post repeats, if there is one, and whether it
 // has been deleted. Its uploads may have expired or gone with their node since (I7).
 func (e *Engine) repeatedFiles(user ID, post NewMessage) (files []Attachment, deleted bool, err error) {
-	if e.Requires("PostReader") != nil || post.Nonce == "" {
+	if post.Nonce == "" {
 		return nil, false, nil
 	}
 	refs, _, err := e.store.Nonce(user, post.Nonce)

@@ -72,11 +72,7 @@ type markers struct {
 }
 
 func newMarkers(e *Engine) *markers {
-	m := &markers{engine: e, pending: map[ID][]pendingMarker{}, stop: make(chan struct{}), stopped: make(chan struct{})}
-	if _, ok := e.cfg.Store.(markerStore); ok { // no fallback can count from a pending marker
-		m.limit = maxPendingMarkers
-	}
-	return m
+	return &markers{engine: e, pending: map[ID][]pendingMarker{}, limit: maxPendingMarkers, stop: make(chan struct{}), stopped: make(chan struct{})}
 }
 
 // MarkRead moves the user's read marker forward to a message, like Engine.MarkRead, but does not

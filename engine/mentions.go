@@ -32,9 +32,7 @@ func (e *Engine) mentions(author *Identity, room ID, body string, kept map[strin
 		if resolve := Slot[MentionResolver](e).Load(); resolve != nil {
 			users, err = (*resolve)(e, author, room, names, users)
 		}
-		if HasOwnStore(e) { // another store would show the whole list
-			limit = MaxCrowd
-		}
+		limit = MaxCrowd
 	}
 	if len(users) > limit {
 		err = InvalidField("body", "too_long", fmt.Sprintf("a message may mention at most %d members; @room mentions all", limit))

@@ -36,7 +36,7 @@ type EncodedPage struct {
 	Hit        bool // the store read at most the messages that are new or have changed
 }
 
-// CachedPage is History or Replies from the encoded messages that all readers share. It needs CachesParts.
+// CachedPage is History or Replies from the encoded messages that all readers share.
 // It checks no rights, and lacks the text that open streams have not stored yet.
 func CachedPage(e *Engine, q PageQuery, reader ID) (EncodedPage, error) {
 	if q.isNewest() {
@@ -87,7 +87,7 @@ func (e *Engine) buildPagePart(q PageQuery, marks *Marks) (*pagePart, int, error
 	if p.Next == nil { // new messages appear only on the last page
 		*marks = append(*marks, content)
 	}
-	messages, err := e.partCache().EncodePage(q.Room, p)
+	messages, err := e.store.Parts().EncodePage(q.Room, p)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -55,7 +55,7 @@ func TestCachedPagesEqualStoredOnes(t *testing.T) {
 				if !checkCachedPage(t, n.Engine, q, reader).Hit && j > 0 {
 					t.Fatalf("write %d: reader %d does not share %+v", i, j, q)
 				}
-				engine.WaitForParts(n.Engine)
+				n.Engine.Store().Parts().Wait()
 			}
 		}
 	}

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"errors"
 	"slices"
 	"time"
 )
@@ -35,7 +34,6 @@ func (e *Engine) firstOf(b *Batch, ev *Event, sameBody bool) (*Message, error) {
 		return nil, err
 	}
 	switch p, err := b.Tx.Posted(last.Room, last.Message); {
-	case errors.Is(err, errors.ErrUnsupported): // then every post with the nonce counts as a repetition
 	case err != nil:
 		return nil, err
 	case !repeats(n, p, &m, sameBody):

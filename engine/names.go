@@ -89,7 +89,7 @@ func ShownText(s string, most int) string {
 }
 
 // NameFree returns a conflict if a username is taken.
-func NameFree(r State, username string) error {
+func NameFree(r Reader, username string) error {
 	_, err := r.UserNamed(username)
 	if errors.Is(err, ErrNotFound) {
 		return nil

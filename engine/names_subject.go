@@ -39,9 +39,6 @@ func storedNaming(from Reader) (string, error) {
 // settleNaming returns the naming of a new account, and stores the installation's. It reads all names once
 // in the life of an installation.
 func (e *Engine) settleNaming(b *Batch) (string, error) {
-	if e.Requires("Names") != nil || !hasRecords(b.Tx) { // this store cannot tell
-		return cmp.Or(e.cfg.AppUsernames, neutralNames), nil
-	}
 	stored, err := storedNaming(b.Tx)
 	naming := stored
 	if e.cfg.AppUsernames == neutralNames {

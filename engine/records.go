@@ -77,30 +77,22 @@ type Record[T any] struct {
 
 // Get reads a record from a Store or in an Update.
 func (t RecordType[T]) Get(from Reader, o RecordOwner, key string) (value T, found bool, err error) {
-	records, ok := from.(RecordReader)
-	if !ok {
-		return value, false, nil
-	}
-	stored, err := records.Record(o.id(), o.Message, t.Name, key)
+	stored, err := from.Record(o.id(), o.Message, t.Name, key)
 	if err != nil {
 		return value, false, IgnoreNotFound(err)
 	}
-	return t.Decode(records, &stored)
+	return t.Decode(from, &stored)
 }
 
 // List reads the records of the server, a user, or a room and its messages, in order of message
 // and key.
 func (t RecordType[T]) List(from Reader, o RecordOwner) (list []Record[T], err error) {
-	records, ok := from.(RecordReader)
-	if !ok {
-		return nil, nil
-	}
-	stored, err := records.Records(o.id(), t.Name)
+	stored, err := from.Records(o.id(), t.Name)
 	if err != nil {
 		return nil, err
 	}
 	for i := range stored {
-		value, found, err := t.Decode(records, &stored[i])
+		value, found, err := t.Decode(from, &stored[i])
 		if err != nil {
 			return nil, err
 		}
@@ -112,7 +104,7 @@ func (t RecordType[T]) List(from Reader, o RecordOwner) (list []Record[T], err e
 }
 
 // Decode returns the value of a stored record. It needs records only for a secret one.
-func (t RecordType[T]) Decode(records RecordReader, p *RecordSet) (value T, found bool, err error) {
+func (t RecordType[T]) Decode(records Reader, p *RecordSet) (value T, found bool, err error) {
 	text := []byte(p.Value)
 	if len(p.Sealed) > 0 {
 		if text, err = unseal(records, p); errors.Is(err, ErrNotFound) {
@@ -151,17 +143,11 @@ func (o RecordOwner) event(p *RecordSet) *Event {
 // Update is a write of records. It reads the state that the write will change, without its own
 // changes.
 type Update struct {
-	recordState
+	Reader
 	engine *Engine
 	origin Origin
 	events []*Event
 	added  map[recordGroup]int // new records, of types with a limit
-}
-
-type recordState interface {
-	Reader
-	RecordReader
-	Standing(user ID) (Standing, error)
 }
 
 type recordGroup struct {
@@ -174,10 +160,7 @@ type recordGroup struct {
 // quick, and must not call the engine.
 func (e *Engine) Update(ctx context.Context, change func(*Update) error) (Receipt, error) {
 	return e.WriteSized(ctx, WriteOverhead+MaxRecordValue, func(b *Batch) error {
-		if !hasRecords(b.Tx) {
-			return errors.New("the store does not implement engine.RecordReader")
-		}
-		u := &Update{recordState: b.Tx, engine: e, origin: b.k.origin, added: map[recordGroup]int{}}
+		u := &Update{Reader: b.Tx, engine: e, origin: b.k.origin, added: map[recordGroup]int{}}
 		if err := change(u); err != nil {
 			return err
 		}

@@ -64,7 +64,7 @@ func (u *Update) seal(p *RecordSet) error {
 }
 
 // unseal returns the value of a secret record, or ErrNotFound if the store lacks its key.
-func unseal(records RecordReader, p *RecordSet) ([]byte, error) {
+func unseal(records Reader, p *RecordSet) ([]byte, error) {
 	if len(p.Sealed) < len(ID{}) {
 		return nil, errors.New("the encrypted value is too short")
 	}

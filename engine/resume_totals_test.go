@@ -30,23 +30,6 @@ func TestCountsOfACrowdLeaveOutBlockedUsers(t *testing.T) {
 	}
 }
 
-func TestCountsOfAStoreThatListsNoReactions(t *testing.T) {
-	t.Parallel()
-	n := openStill(t, func(c *engine.Config) {
-		c.Store = struct {
-			engine.Store
-			engine.Blocklist
-		}{c.Store, c.Store.(engine.Blocklist)}
-	})
-	ann, bob := n.AddUser("ann"), n.AddUser("bob")
-	m := n.AddPost(ann, n.AddRoom("tea", ann, bob), "hi")
-	n.Succeeds(people.Block(bg, n.Engine, bob, n.AddUser("eve").User, true))
-	v := n.view(bob, "", nil)
-	n.Succeeds(n.React(bg, ann, m.Room, m.ID, "👍", false))
-	n.Succeeds(n.React(bg, bob, m.Room, m.ID, "👍", false))
-	v.expect("ready reaction reaction", `"count":2`)
-}
-
 // A room becomes small, and in the same batch a blocked user reacts. No later frame corrects the fold.
 func TestAFoldIsRightAfterItsTallyHasChanged(t *testing.T) {
 	t.Parallel()

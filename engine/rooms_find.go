@@ -42,7 +42,7 @@ type formerRoom struct {
 }
 
 // namesakes reads present names from r, which may be a batch, and the history from the store.
-func (e *Engine) namesakes(r State, name string) (n namesakes, err error) {
+func (e *Engine) namesakes(r Reader, name string) (n namesakes, err error) {
 	n.name = name
 	ids, err := r.RoomsNamed(name)
 	if err != nil {
@@ -78,7 +78,7 @@ func (e *Engine) namesakes(r State, name string) (n namesakes, err error) {
 
 // withKey adds the last room of a key that equals the name: a caller may mean that room, whatever
 // its own name is.
-func (e *Engine) withKey(r State, n namesakes, k keyedRoom) (namesakes, error) {
+func (e *Engine) withKey(r Reader, n namesakes, k keyedRoom) (namesakes, error) {
 	switch k.State {
 	case KeyInUse:
 		n.keyed = k.Id

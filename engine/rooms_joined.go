@@ -16,7 +16,7 @@ type tenure struct {
 }
 
 // JoinedAt returns when a member joined a room.
-func JoinedAt(from State, room, user ID) (Time, error) {
+func JoinedAt(from Reader, room, user ID) (Time, error) {
 	changed, err1 := from.RoleChanged(room, user)
 	t, found, err2 := tenures.GetOf(from, user, room.String())
 	if found && t.Changed >= changed {

@@ -60,7 +60,7 @@ type keyedRoom struct {
 }
 
 // RoomOfKey finds the room of a key in the store or in a batch.
-func (e *Engine) RoomOfKey(r State, key string) (keyedRoom, error) {
+func (e *Engine) RoomOfKey(r Reader, key string) (keyedRoom, error) {
 	k := keyedRoom{Id: DerivedID("room key", key)}
 	for {
 		if _, err := r.Room(k.Id); !errors.Is(err, ErrNotFound) {
@@ -101,7 +101,7 @@ func (k keyedRoom) Successor() (ID, error) {
 
 // NameForKey returns the name of a new room that is given none: its key, if that is a free name.
 // A name that merely resembles the key could be the claim of another room's users.
-func NameForKey(r State, key string, room ID) (string, error) {
+func NameForKey(r Reader, key string, room ID) (string, error) {
 	if CheckName("name", key) != nil {
 		return AnonymousName(room), nil
 	}

@@ -95,7 +95,7 @@ func (e *Engine) evictBanned(c committed) {
 		return
 	}
 	room := c.Room
-	both := func(from State) bool {
+	both := func(from Reader) bool {
 		if r, err := from.Room(room); err != nil || !r.Moderated {
 			return false
 		}
@@ -115,7 +115,7 @@ func (e *Engine) evictBanned(c committed) {
 }
 
 // RefuseBanned returns refusal if a user is banned from a room.
-func RefuseBanned(from State, room, user ID, refusal error) error {
+func RefuseBanned(from Reader, room, user ID, refusal error) error {
 	_, banned, err := RecordType[struct{}](RoomBans).GetOf(from, room, user.String())
 	if banned {
 		return refusal
@@ -145,7 +145,7 @@ func (e *Engine) slowModeOf(who *Identity, r Room, role Role) (time.Duration, er
 }
 
 // SlowWait returns how much of an interval is left since a user's last post to a room.
-func (e *Engine) SlowWait(from State, room, user ID, interval time.Duration) (time.Duration, error) {
+func (e *Engine) SlowWait(from Reader, room, user ID, interval time.Duration) (time.Duration, error) {
 	last, found, err := slowPosts.GetOf(from, user, room.String())
 	if err != nil || !found {
 		return 0, err

@@ -36,7 +36,7 @@ func (e *Engine) Setting(key string) (string, error) {
 }
 
 // checkNewReaction checks the first reaction of its kind to a message.
-func checkNewReaction(from State, text string) error {
+func checkNewReaction(from Reader, text string) error {
 	if emoji.Valid(text) {
 		return nil
 	}

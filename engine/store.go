@@ -1,5 +1,7 @@
 package engine
 
+import "context"
+
 // Store is the disk of a node: the log of all events that the node has, and the views,
 // derived from the log, that queries read. Package storage implements it on Pebble.
 //
@@ -9,62 +11,233 @@ package engine
 // come from the disk. Returned values belong to the caller, except Event.Data and byte
 // slices inside it, which are immutable and shared.
 //
-// Views depend on the set of applied events, never on their order (I3).
+// Views depend on the set of applied events, never on their order (I3). Each method that reads a page is
+// a seek and a range scan. A page of large messages may be shorter than its limit although there are more.
 type Store interface {
 	Reader
-	Secrets
-	Pages
-	Registry
 	Log
 	Freshness
+
+	// Writing.
 
 	// Begin starts the next batch. While the store takes no writes, because the disk is full
 	// or a sync has failed, it returns an error that matches ErrUnavailable.
 	Begin() (Tx, error)
-
-	// EncodePayload returns the bytes for Event.Data. It may be called from any goroutine.
+	// Writable returns why the store takes no writes at present, or nil.
+	Writable() error
+	// Present reports whether the data directory is still the one that was opened.
+	Present() bool
+	// Stand makes the store's position relative to the floor of another one. Only the committer may call it.
+	Stand(on Position)
+	// EncodePayload returns the bytes for Event.Data.
 	EncodePayload(payload any) ([]byte, error)
 	// DecodePayload sets e.Payload from e.Kind and e.Data; it stays nil for an unknown kind.
 	DecodePayload(e *Event) error
-
 	// Snapshot opens all replicated data, log and views, at one position.
 	Snapshot() (Snapshot, error)
 	// Seed starts to receive the Snapshot of another node, to replace the data of this one.
 	Seed() (Seed, error)
-
 	// Local reads and SetLocal writes, with a sync, a value that belongs to this node only. It
 	// is never replicated, and in no view. If there is none, Local returns ErrNotFound.
 	Local(key string) ([]byte, error)
 	SetLocal(key string, value []byte) error
-
 	Close() error
+
+	// Accounts.
+
+	Account(user ID) (Account, error)
+	// Users lists existing users in order of ID, after a given one.
+	Users(after ID, limit int) ([]ID, error)
+	// ScanAccounts calls fn for the accounts after an ID, in order, until fn returns false. They have
+	// only ID, Role, Bot, Disabled and Deleted.
+	ScanAccounts(after ID, fn func(Account) (more bool)) error
+	// ProfileChanged returns when a user's names or avatar were last changed; zero if never.
+	ProfileChanged(user ID) (Time, error)
+	// AvatarOf returns the image of a user or room. Without one the error matches ErrNotFound.
+	AvatarOf(owner ID) (FileHash, error)
+	// ShowSubjects says whether users and messages have their subjects. Open calls it.
+	ShowSubjects(on bool)
+	// Blocks lists the users and rooms that a user blocks, in order of ID.
+	Blocks(user ID) ([]ID, error)
+	Blocked(user, target ID) (bool, error)
+	// Bans lists all bans that nobody has lifted, expired ones too: users by ID, then networks.
+	Bans() ([]Ban, error)
+	// BanOf finds one of these bans by its User or Network.
+	BanOf(subject Ban) (Ban, error)
+	Invitation(ID) (Invitation, error)
+	// Invitations lists the newest invitations, newest first.
+	Invitations(limit int) ([]Invitation, error)
+
+	// Names.
+
+	// EachName calls fn for every account that is not deleted, in order of ID.
+	EachName(fn func(id ID, username, displayName string)) error
+	// UsersNamed lists the accounts that have a username, with or without a suffix.
+	UsersNamed(name string) ([]ID, error)
+	// PossibleUsernames returns at least those names for which UserNamed finds a user, in any order.
+	PossibleUsernames(names []string) ([]string, error)
+	// RoomsEverNamed lists the rooms that have or had a name, at most MaxNameHistory + 1. It may
+	// omit rooms that were public when they were deleted.
+	RoomsEverNamed(name string) ([]ID, error)
+	// NamedBy returns the user who last gave a room a name, and when. The zero user is the operator.
+	NamedBy(room ID, name string) (user ID, at Time, err error)
+	// Conflicts lists names with more than one claim, at most limit of them.
+	Conflicts(limit int) ([]Conflict, error)
+
+	// Rooms and their members.
+
+	// Rooms lists existing rooms in order of ID, after a given one.
+	Rooms(after ID, limit int) ([]ID, error)
+	// ScanRooms is ScanAccounts for rooms, which have only ID, Name, Title and Direct.
+	ScanRooms(after ID, fn func(Room) (more bool)) error
+	// PublicRooms lists public rooms by claimed name, then ID; next is the cursor, "" at the end.
+	PublicRooms(after string, limit int) (rooms []Room, next string, err error)
+	// DefaultRooms lists the rooms that new accounts join, in order of ID.
+	DefaultRooms() ([]ID, error)
+	// RoomMade returns when a room was created.
+	RoomMade(room ID) (Time, error)
+	// RoomState describes a room, also a deleted one.
+	RoomState(ID) (RoomState, error)
+	// RoomsSetBy calls fn for each room whose present name, title, topic or avatar a user has set.
+	RoomsSetBy(ctx context.Context, user ID, fn func(room ID, name, title, topic, avatar bool)) error
+	// RoomsOf lists the rooms of a user in order of ID, after a room (zero: from the start).
+	RoomsOf(user, after ID, limit int) ([]Membership, error)
+	// OpenRoomsOf is RoomsOf without archived rooms. It returns errors.ErrUnsupported while the store
+	// lacks its index of rooms.
+	OpenRoomsOf(user, after ID, limit int) ([]Membership, error)
+	// ArchivedRoomsOf is Engine.EachArchivedRoomOf, and needs that index too.
+	ArchivedRoomsOf(user ID, yield func(m Membership, event ID) (more bool, err error)) error
+	// Members lists the members of a room in order of ID.
+	Members(room, after ID, limit int) ([]Member, error)
+	// EverMembers lists at most limit users who are or were in a room.
+	EverMembers(room ID, limit int) ([]ID, error)
+
+	// Messages and reactions.
+
+	History(room ID, r Range, reader ID) (Page, error)
+	// Newest is History with a Range of only a limit, in JSON, from a cache of the newest
+	// messages. New messages are added to that cache, so that the page is not read again.
+	Newest(room ID, limit int, reader ID) (NewestPage, error)
+	// NewestCollapsed is Newest for Range.Collapsed.
+	NewestCollapsed(room ID, limit int, reader ID) (NewestPage, error)
+	// Parts returns the cache of the parts that responses are assembled from.
+	Parts() PartCache
+	// Last returns the newest visible message of a room, deleted ones included; zero if there is none.
+	Last(room ID) (ID, error)
+	// LastFor is Last without the messages of users whom the reader blocks.
+	LastFor(room, reader ID) (ID, error)
+	// RoomOf returns the room of a message, given only the message's ID.
+	RoomOf(message ID) (ID, error)
+	// WinningEdit returns the edit that a message shows, or nil.
+	WinningEdit(room, id ID) (*Edited, error)
+	// Reactors lists, in order, the users who have reacted to messages of a room. If there are
+	// too many to list, ok is false, and users are some of them.
+	Reactors(room ID, messages []Message) (users []ID, ok bool, err error)
+	// ReactionUsers lists the users who have reacted to a message, by emoji. It stops after limit
+	// reactions, removed ones included.
+	ReactionUsers(room, message ID, limit int) (map[string][]ID, error)
+	// EachReaction calls fn for the reactions to a message, in a room, or everywhere if both are zero.
+	EachReaction(ctx context.Context, room, message ID, fn func(of MessageRef, user ID, emoji string)) error
+
+	// Threads and mentions.
+
+	Replies(room, parent ID, r Range, reader ID) (Page, error)
+	// LiveReplies yields the replies that are not deleted, newest first, until yield returns false.
+	LiveReplies(room, root ID, yield func(Reply) bool) error
+	// LiveRepliesFor is LiveReplies, but the mentions may have only @room and some users, who are sorted.
+	LiveRepliesFor(users []ID, room, root ID, yield func(Reply) bool) error
+	// ThreadsIn lists the roots in a room that have or had replies.
+	ThreadsIn(room ID) ([]ID, error)
+	// ThreadsOf lists at least the roots that a user wrote, has followed or is Involved in.
+	ThreadsOf(user, room ID) ([]ID, error)
+	// ThreadUsers is the reverse of ThreadsOf.
+	ThreadUsers(room, root ID) ([]ID, error)
+	// ThreadsAndMentions returns ThreadsOf for all rooms, and the rooms in which the user is mentioned
+	// by name. whole is false if either list would exceed limit.
+	ThreadsAndMentions(user ID, limit int) (threads []MessageRef, mentioned []ID, whole bool, err error)
+	// Involved reports whether a live reply is the user's or mentions them. The zero user is @room.
+	Involved(user, room, root ID) (bool, error)
+	// MentionsExcept yields the messages before an ID that mention a user, or the room, newest first,
+	// until yield returns false. It leaves out those by some authors, who are in order.
+	MentionsExcept(authors []ID, user, room, before ID, yield func(message, author ID) bool) error
+	// ActivityIndex returns the index of threads and mentions across rooms, which may be incomplete.
+	ActivityIndex() ActivityIndex
+
+	// Read markers.
+
+	// Marker returns the newest message that the user has read; zero if there is none.
+	Marker(room, user ID) (ID, error)
+	// Unread counts at most UnreadLimit messages after the user's marker.
+	Unread(room, user ID) (Unread, error)
+	// UnreadAfter is Unread for a marker that is not stored.
+	UnreadAfter(room, user, marker ID) (Unread, error)
+	// InvalidateMarker changes the Mark of AboutMarker.
+	InvalidateMarker(room, user ID)
+
+	// Records.
+
+	// RecordsAfter lists at most limit records of an owner whose keys follow a given one, in order of key.
+	RecordsAfter(owner ID, typ, key string, limit int) ([]RecordSet, error)
+	// MessageRecords lists the records of one type that a message has, in order of key.
+	MessageRecords(room, message ID, typ string) ([]RecordSet, error)
+	// EachRecord calls fn for the records of a user, or of a room and its messages, whose type is wanted
+	// and whose key has a prefix. With a zero owner it covers all owners, the server first.
+	EachRecord(ctx context.Context, owner ID, keyPrefix string, wanted func(typ string) bool, fn func(owner ID, r *RecordSet) error) error
+
+	// Search.
+
+	// Index starts to index messages in the background, until the store is closed.
+	Index()
+	// Indexed returns how many events of the log the index has, and how many there are.
+	Indexed() (done, all uint64)
+	// Search finds messages in the rooms of a query. It first waits a moment for the index to
+	// reach the store's position.
+	Search(ctx context.Context, q *SearchQuery, reader ID) (SearchPage, error)
+
+	// Expiry and erasure.
+
+	// Format returns the store format.
+	Format() int
+	// ExpiredBefore returns the ID before which a room's messages have expired.
+	ExpiredBefore(room ID) (ID, error)
+	// NextExpiry plans the removal of at most limit of a room's oldest messages.
+	NextExpiry(room, before ID, limit int) (ExpiryStep, error)
+	// OldestMessages calls fn for each room that has messages, deleted rooms too, in order of ID.
+	OldestMessages(fn func(room, oldest ID, roomDeleted bool) error) error
+	// CountBefore counts the messages of a room that were posted before a time, and the bytes of their files.
+	CountBefore(ctx context.Context, room ID, before Time) (messages, fileBytes int64, err error)
+	// HasErased reports whether the store has finished an order to erase, or a later one, and no event
+	// that the order covers has arrived since.
+	HasErased(order ID) (bool, error)
 }
 
-// Reader looks up single users, rooms and messages. A Tx also sees what it has appended
-// itself.
+// Reader has the look-ups of both a Store and a Tx. A Tx also sees the events that it has appended.
 type Reader interface {
+	// Users, rooms and messages.
+
 	User(ID) (User, error)
 	UserNamed(name string) (ID, error) // by displayed name, with the suffix if it has one
 	Room(ID) (Room, error)             // deleted rooms are not found
+	// RoomExists reports whether the room was ever created, deleted or not.
+	RoomExists(ID) (bool, error)
 	RoomNamed(name string) (ID, error) // if private rooms have the name too, the one that took it first
-	Role(room, user ID) (Role, error)  // RoleNone and no error for users who are not members
+	// RoomsNamed lists the rooms that have taken a name, the first one first. At most one of them is public.
+	RoomsNamed(name string) ([]ID, error)
+	Role(room, user ID) (Role, error) // RoleNone and no error for users who are not members
+	// RoleChanged returns when a user's role in a room was last set or taken away; zero if never.
+	RoleChanged(room, user ID) (Time, error)
 	// Message returns a message of a room, also a deleted one. A message that is hidden
 	// because it repeats an earlier nonce is not found. Reactions are as reader sees them;
 	// the zero reader has none. A Store leaves out those of users whom reader blocks, a Tx does not.
 	Message(room, id, reader ID) (Message, error)
+	// Posted returns a post as its author sent it, also if it has been edited or deleted.
+	Posted(room, message ID) (*Posted, error)
 	// Nonce returns the messages that user posted with this nonce, in order of ID: those in
 	// the views, and those hidden because they repeat an earlier one of their room within a day.
 	Nonce(user ID, nonce string) (visible, hidden []MessageRef, err error)
-	// RoomExists reports whether the room was ever created, deleted or not. Room returns
-	// ErrNotFound for a deleted one.
-	RoomExists(ID) (bool, error)
-}
 
-// MessageRef names a message and its room.
-type MessageRef struct{ Room, Message ID }
+	// Authentication. No client may see these.
 
-// Secrets looks up what authentication needs and no client may see.
-type Secrets interface {
 	// Credentials returns the PHC password string of a user, and the version of its last
 	// change; zero if it never changed. Tokens issued before that are invalid.
 	Credentials(user ID) (phc string, changed ID, err error)
@@ -74,178 +247,21 @@ type Secrets interface {
 	SignIns(user ID) ([]SignIn, error)
 	NodeKey(Origin) (public []byte, err error)
 	InviteUsed(invite ID) (bool, error)
+	// InviteUses counts the accounts that were made with an invite for several people.
+	InviteUses(invite ID) (int, error)
 	HasAdmin() (bool, error)
-	// Standing reports whether an account was disabled or deleted.
-	Standing(user ID) (Standing, error)
 	// Admins counts the administrators who are not disabled.
 	Admins() (int, error)
-}
+	// Standing reports whether an account was disabled or deleted.
+	Standing(user ID) (Standing, error)
 
-// Registry lists what only administrators see.
-type Registry interface {
-	Account(user ID) (Account, error)
-	// Users and Rooms list existing users and rooms in order of ID, after a given one.
-	Users(after ID, limit int) ([]ID, error)
-	Rooms(after ID, limit int) ([]ID, error)
-	RoomMade(room ID) (Time, error) // when it was created
-	// Bans lists all bans that nobody has lifted, expired ones too: users by ID, then networks.
-	Bans() ([]Ban, error)
-	// BanOf finds one of these bans by its User or Network.
-	BanOf(subject Ban) (Ban, error)
-	Invitation(ID) (Invitation, error)
-	// Invitations lists the newest invitations, newest first.
-	Invitations(limit int) ([]Invitation, error)
-}
+	// Records. An owner is a room, a user, or zero for the server. Results may be shared: do not change Sealed.
 
-// Tx is one batch. Commit makes everything that it appends durable and visible together.
-type Tx interface {
-	Reader
-	Secrets
-
-	// Append adds a stamped event of any origin and derives its views. Data and Payload must
-	// both be set (Payload is nil for an unknown kind). For an event that the store already
-	// has, applied is false and nothing changes. An event that is ahead of its origin's
-	// position returns ErrGap.
-	//
-	// effects lists what else became visible or invisible. It is mostly zero.
-	Append(e *Event) (applied bool, effects Effects, err error)
-
-	// Commit writes all appended events as one batch with one sync, then removes stale data
-	// from caches. After an error none of the events counts as stored, and the store refuses
-	// further batches until it is opened again.
-	Commit() error
-	// Discard ends the Tx and drops its events. After Commit it does nothing.
-	Discard()
-}
-
-// Snapshot is the state of a store at one moment, in chunks to send to another node. It
-// belongs to one goroutine. The store may be written to in the meantime.
-type Snapshot interface {
-	Position() Position
-	// Next returns the next chunk, about 256 KiB, which is valid until the next call, and
-	// io.EOF after the last one.
-	Next() ([]byte, error)
-	Close() error
-}
-
-// Seed receives the chunks of a Snapshot, and stores them on disk apart from the store.
-type Seed interface {
-	// Write adds the next chunk. It returns an error if the chunk is malformed or the disk fails.
-	Write(piece []byte) error
-	// Install replaces all replicated data in one durable step: after a crash either all of
-	// it is replaced or nothing. Only the committer may call it, between two Tx. If the
-	// snapshot's position does not cover the store's, it returns ErrGap.
-	Install() error
-	// Discard deletes the received chunks. After Install it does nothing.
-	Discard()
-}
-
-// Effects lists what an event changed besides its own subject.
-type Effects struct {
-	Hidden    []MessageRef // messages that left the views, because an earlier post of their room has their nonce
-	Shown     []MessageRef // messages that returned to the views
-	Renamed   []ID         // other rooms and users whose displayed name changed
-	Amended   bool         // for a post: an edit, a deletion, a reaction or the first post of its nonce was stored before it
-	Entered   bool         // for a read marker: it is the user's first one in the room
-	Contested string       // the event's name, if another user or room has it too; else empty
-}
-
-// Conflict is a name that several users, or several rooms, claim.
-type Conflict struct {
-	Space string `json:"space"` // user or room
-	Name  string `json:"name"`
-	First ID     `json:"first"` // has the name
-	Later []ID   `json:"later"` // are displayed with a suffix
-}
-
-// Range selects a page of messages. Set at most one of Before, After and Around; with none
-// it is the newest page.
-type Range struct {
-	Before ID
-	After  ID
-	Around ID
-	Limit  int // 1 to 200
-
-	Collapsed bool // in a room's history: without the replies that only their thread shows
-}
-
-// Page is a page of messages, oldest first.
-type Page struct {
-	Items []Message `json:"items"`
-	Prev  *ID       `json:"prev"` // pass it as before; nil at the beginning
-	Next  *ID       `json:"next"` // pass it as after; nil at the end
-}
-
-// NewestPage is the newest page of a room, in the JSON form of Page.
-type NewestPage struct {
-	JSON []byte // the whole Page, as encoding/json writes it without escaping HTML; shared, so never change it
-	Prev *ID    // Page.Prev
-
-	Authors []ID // of its messages, each once
-
-	// Shared reports that the bytes are the same for every reader except those in Except,
-	// who see their own reactions to its messages, and those who block one of them.
-	Shared bool
-	Except []ID // in order; nil if not Shared
-
-	outlines []*Outline
-	cached   bool
-}
-
-// Pages reads lists. Each method is a seek and a range scan: none counts or skips. A page of large
-// messages may be shorter than its limit although there are more.
-type Pages interface {
-	History(room ID, r Range, reader ID) (Page, error)
-	// Newest is History with a Range of only a limit, in JSON, from a cache of the newest
-	// messages. New messages are added to that cache, so that the page is not read again.
-	Newest(room ID, limit int, reader ID) (NewestPage, error)
-	// Reactors lists, in order, the users who have reacted to messages of a room. If there are
-	// too many to list, ok is false, and users are some of them.
-	Reactors(room ID, messages []Message) (users []ID, ok bool, err error)
-	Replies(room, parent ID, r Range, reader ID) (Page, error)
-	// Last returns the newest visible message of a room, deleted ones included; zero if there is none.
-	Last(room ID) (ID, error)
-	// RoomOf returns the room of a message, given only the message's ID.
-	RoomOf(message ID) (ID, error)
-	// RoomsOf lists the rooms of a user in order of ID, after a room (zero: from the start).
-	RoomsOf(user, after ID, limit int) ([]Membership, error)
-	// PublicRooms lists public rooms by claimed name, then ID; next is the cursor, "" at the end.
-	PublicRooms(after string, limit int) (rooms []Room, next string, err error)
-	// Members lists the members of a room in order of ID.
-	Members(room, after ID, limit int) ([]Member, error)
-	// Unread counts at most UnreadLimit messages after the user's marker.
-	Unread(room, user ID) (Unread, error)
-	// Marker returns the newest message that the user has read; zero if there is none.
-	Marker(room, user ID) (ID, error)
-	// Conflicts lists names with more than one claim, at most limit of them.
-	Conflicts(limit int) ([]Conflict, error)
-}
-
-// Membership is a room of a user, and their role there.
-type Membership struct {
-	Room ID
-	Role Role
-}
-
-// Log reads the log.
-type Log interface {
-	// Origin returns this node's own origin, which was created with the store.
-	Origin() Origin
-	// Position returns what has been committed. It moves before Commit returns.
-	Position() Position
-	// Events yields the events of one origin with after < seq <= through, in order. Each entry
-	// is valid until the next one. If an event is missing the sequence ends with an error. Events
-	// that have been dropped are of KindSkipped, and a post may have become one when it is loaded.
-	Events(origin Origin, after, through uint64) func(yield func(LogEntry, error) bool)
-}
-
-// LogEntry is an event of the log whose content has not been read.
-type LogEntry struct {
-	Seq   uint64
-	Stamp Stamp
-	Kind  Kind
-	Room  ID
-	Load  func() (*Event, error) // reads the content, Payload included
-	// AppendBinary appends the event's binary form, without decoding its content.
-	AppendBinary func(dst []byte) ([]byte, error)
+	// Record returns a record of an owner or of one of its messages, or ErrNotFound.
+	Record(owner, message ID, typ, key string) (RecordSet, error)
+	// Records lists the records of one type that an owner and its messages have, in order of
+	// message and key.
+	Records(owner ID, typ string) ([]RecordSet, error)
+	// RecordKey returns the password that an ID has, although it is no user; "" if there is none.
+	RecordKey(ID) (string, error)
 }

@@ -1,18 +1,5 @@
 package engine
 
-import "context"
-
-// Searcher is an optional interface of Store: a Store without it finds no messages.
-type Searcher interface {
-	// Index starts to index messages in the background, until the store is closed.
-	Index()
-	// Search finds messages in the rooms of a query. It first waits a moment for the index to
-	// reach the store's position.
-	Search(ctx context.Context, q *SearchQuery, reader ID) (SearchPage, error)
-	// Indexed returns how many events of the log the index has, and how many there are.
-	Indexed() (done, all uint64)
-}
-
 // SearchQuery says which messages to find. All conditions must hold.
 type SearchQuery struct {
 	Rooms         []ID // in which to look; the reader's right to them has been checked

@@ -13,8 +13,8 @@ import (
 // shownTwin returns the message that hides one of a user's, or one of the system's.
 func (e *Engine) shownTwin(user, id ID) (Message, error) {
 	room, err := e.store.RoomOf(id)
-	if err != nil || e.Requires("PostReader") != nil {
-		return Message{}, FirstError(err, ErrNotFound)
+	if err != nil {
+		return Message{}, err
 	}
 	p, err := e.store.Posted(room, id)
 	if err != nil || p.Nonce == "" {

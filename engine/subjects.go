@@ -1,7 +1,5 @@
 package engine
 
-import "errors"
-
 // With Config.ShowSubjects, an app's interface finds its own id of a user wherever it meets one.
 //
 // The store adds the subject to each User and Message that it reads, so that every list, page and cache has
@@ -11,23 +9,6 @@ import "errors"
 //
 // Rejected: a subject only in User. A client would need a table from IDs to subjects, and a request for
 // each typist whom it has not met.
-
-// subjectStore is an optional interface of Store.
-type subjectStore interface {
-	ShowSubjects(on bool)
-}
-
-func (e *Engine) configureSubjects() error {
-	s, ok := e.cfg.Store.(subjectStore)
-	if ok {
-		s.ShowSubjects(e.cfg.ShowSubjects)
-		return nil
-	}
-	if e.cfg.ShowSubjects {
-		return errors.New("engine: ShowSubjects needs the Store of package storage")
-	}
-	return nil
-}
 
 // shownSubject returns a user's subject, or "" if it is not shown or cannot be read. It may read the disk.
 func (e *Engine) shownSubject(user ID) string {

@@ -219,11 +219,8 @@ func (c *tallies) note(ev *Event) {
 	}
 }
 
-// reactionTally returns the users of a message's reactions, by emoji; nil if the store cannot list them.
+// reactionTally returns the users of a message's reactions, by emoji.
 func (e *Engine) reactionTally(room, message ID) (*Tally, error) {
-	if _, ok := e.cfg.Store.(storageMethods); !ok {
-		return nil, nil
-	}
 	return e.tallies.get(tallyKey{MessageRef: MessageRef{room, message}}, tallySource{
 		all: func() (map[string][]ID, error) { return e.store.ReactionUsers(room, message, math.MaxInt) },
 		of: func(user ID) (emoji []string, err error) {
@@ -243,7 +240,7 @@ func (e *Engine) reactionTally(room, message ID) (*Tally, error) {
 func TallyOf[T any](e *Engine, t RecordType[T], of RecordOwner, choices func(T) []string) (*Tally, error) {
 	return e.tallies.get(tallyKey{MessageRef{of.Room, of.Message}, t.Name}, tallySource{
 		all: func() (map[string][]ID, error) {
-			stored, err := e.messageRecords(of, t.Name)
+			stored, err := e.store.MessageRecords(of.Room, of.Message, t.Name)
 			users, decoded := map[string][]ID{}, map[string][]string{} // a crowd has few different values
 			for _, r := range stored {
 				user, invalid := ParseID(r.Key)
@@ -271,18 +268,4 @@ func TallyOf[T any](e *Engine, t RecordType[T], of RecordOwner, choices func(T) 
 			return choices(value), nil
 		},
 	})
-}
-
-// messageRecordReader is an optional interface of Store. Without it a tally costs the records of its whole room.
-type messageRecordReader interface {
-	MessageRecords(room, message ID, typ string) ([]RecordSet, error)
-}
-
-// messageRecords lists a message's records of one type, in order of key.
-func (e *Engine) messageRecords(of RecordOwner, typ string) ([]RecordSet, error) {
-	if s, ok := e.cfg.Store.(messageRecordReader); ok {
-		return s.MessageRecords(of.Room, of.Message, typ)
-	}
-	all, err := e.store.Records(of.Room, typ)
-	return slices.DeleteFunc(slices.Clone(all), func(r RecordSet) bool { return r.Message != of.Message }), err
 }

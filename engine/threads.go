@@ -102,18 +102,13 @@ type ThreadReader struct {
 // ThreadRecords are all records of a user about threads. For many threads two scans cost less than look-ups.
 type ThreadRecords struct {
 	follows, markers []RecordSet
-	index            *userIndex // nil if the store has none, or it is too long
+	index            *userIndex // nil if it is too long
 }
 
 // userIndex saves two look-ups for each room of a user.
 type userIndex struct {
-	Threads   []MessageRef // of Threads.ThreadsOf, in order
+	Threads   []MessageRef // of Store.ThreadsOf, in order
 	Mentioned []ID         // rooms
-}
-
-// userIndexer is an optional interface of Store.
-type userIndexer interface {
-	ThreadsAndMentions(user ID, limit int) (threads []MessageRef, mentioned []ID, whole bool, err error)
 }
 
 func (r *ThreadReader) index() *userIndex {
@@ -123,7 +118,7 @@ func (r *ThreadReader) index() *userIndex {
 	return r.Records.index
 }
 
-// OwnThreads is Threads.ThreadsOf for the reader.
+// OwnThreads is Store.ThreadsOf for the reader.
 func (r *ThreadReader) OwnThreads() (roots []ID, err error) {
 	x := r.index()
 	if x == nil {
@@ -143,15 +138,15 @@ const maxThreadRecords = 1000
 func (e *Engine) ThreadRecordsOf(user ID) (*ThreadRecords, error) {
 	follows, err1 := e.store.RecordsAfter(user, RecordThreadFollow, "", maxThreadRecords)
 	markers, err2 := e.store.RecordsAfter(user, RecordThreadRead, "", maxThreadRecords)
-	if err := FirstError(err1, err2); err != nil || max(len(follows), len(markers)) == maxThreadRecords || e.Requires("RecordPager") != nil {
+	if err := FirstError(err1, err2); err != nil || max(len(follows), len(markers)) == maxThreadRecords {
 		return nil, err
 	}
 	records := &ThreadRecords{follows: follows, markers: markers}
-	if s, ok := e.cfg.Store.(userIndexer); ok {
-		threads, mentioned, whole, err := s.ThreadsAndMentions(user, maxThreadRecords)
-		if err != nil || !whole {
-			return records, err
-		}
+	threads, mentioned, whole, err := e.store.ThreadsAndMentions(user, maxThreadRecords)
+	if err != nil {
+		return nil, err
+	}
+	if whole {
 		records.index = &userIndex{threads, mentioned}
 	}
 	return records, nil
@@ -176,9 +171,6 @@ func threadRecord[T any](r *ThreadReader, t RecordType[T], root ID) (value T, fo
 
 // NewThreadReader returns a reader of a room's threads for a member.
 func (e *Engine) NewThreadReader(user ID, room Room) (r ThreadReader, err error) {
-	if e.Requires("Threads") != nil {
-		return r, errNoThreads
-	}
 	r = ThreadReader{Engine: e, User: user, Room: room}
 	if r.marker, err = e.markers.marker(room.ID, user); err == nil {
 		err = e.store.MentionsExcept(nil, ID{}, room.ID, ID{0xFF}, func(_, _ ID) bool { r.Everyone = true; return false })
@@ -214,12 +206,7 @@ type ThreadScan struct {
 
 // Replies yields a thread's live replies, newest first. Their mentions may lack other users.
 func (r *ThreadReader) Replies(root ID, yield func(Reply) bool) error {
-	if s, ok := r.Engine.store.(interface {
-		LiveRepliesFor(users []ID, room, root ID, yield func(Reply) bool) error
-	}); ok {
-		return s.LiveRepliesFor([]ID{r.User}, r.Room.ID, root, yield)
-	}
-	return r.Engine.store.LiveReplies(r.Room.ID, root, yield)
+	return r.Engine.store.LiveRepliesFor([]ID{r.User}, r.Room.ID, root, yield)
 }
 
 // follows reports whether the user follows a thread.
@@ -234,7 +221,7 @@ func (r *ThreadReader) follows(root ID) (bool, error) {
 	return err == nil && m.User == r.User, IgnoreNotFound(err)
 }
 
-// isInvolved is Threads.Involved without the mentions by blocked users, among the newest replies.
+// isInvolved is Store.Involved without the mentions by blocked users, among the newest replies.
 func (r *ThreadReader) isInvolved(root ID) (bool, error) {
 	involved, err := r.Engine.store.Involved(r.User, r.Room.ID, root)
 	if err != nil || !involved || len(r.blocked) == 0 {

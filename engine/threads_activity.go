@@ -29,18 +29,11 @@ type IndexedActivity struct {
 	OnlyHere Counts
 }
 
-// ActivitySource offers an ActivityIndex to the engine. Package storage embeds it, so that its public API does not grow.
-type ActivitySource struct{ activity ActivityIndex }
-
-// NewActivitySource returns the source of an index.
-func NewActivitySource(index ActivityIndex) ActivitySource { return ActivitySource{index} }
-
-func (s ActivitySource) activityIndex() ActivityIndex { return s.activity }
-
 // ActivityIndex returns the store's index, or nil if it has none at present.
 func (e *Engine) ActivityIndex() ActivityIndex {
-	if s, ok := e.cfg.Store.(interface{ activityIndex() ActivityIndex }); ok && s.activityIndex().Complete() {
-		return s.activityIndex()
+	index := e.store.ActivityIndex()
+	if !index.Complete() {
+		return nil
 	}
-	return nil
+	return index
 }

@@ -72,7 +72,7 @@ func (e *Engine) noteReply(c committed) {
 	if !ok || p.ReplyTo.IsZero() || isBackfill(c.Event) {
 		return
 	}
-	if e.Requires("Threads") != nil || !e.hub.hasRoom(c.Room) {
+	if !e.hub.hasRoom(c.Room) {
 		return
 	}
 	users, err := e.store.ThreadUsers(c.Room, p.ReplyTo)

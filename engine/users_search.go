@@ -13,15 +13,11 @@ const MaxSearch = 100
 
 // accountNames is the source of the index of names.
 type accountNames struct {
-	FullStore
-	engine *Engine
+	Store
 }
 
 // NamesOf implements nameindex.Source.
 func (s accountNames) NamesOf(id ID) (username, displayName string, err error) {
-	if s.engine.Requires("Names") != nil { // the index would have only the accounts that have changed
-		return "", "", nil
-	}
 	u, err1 := s.User(id)
 	st, err2 := s.Standing(id)
 	if st.Deleted {
@@ -44,13 +40,13 @@ func AccountChanges(e *Engine) uint64 { return e.accountChanges.Load() }
 
 // IDsNamed finds accounts by the words of their names. The one with the text as its username is the first.
 func (e *Engine) IDsNamed(text string, limit int) ([]ID, error) {
-	ids, err := e.idsNamed(text, func(words []string) ([]ID, error) { return e.people.Find(accountNames{e.store, e}, words, limit) })
+	ids, err := e.idsNamed(text, func(words []string) ([]ID, error) { return e.people.Find(accountNames{e.store}, words, limit) })
 	return ids[:min(len(ids), limit)], err
 }
 
 // IDsNamedAmong is IDsNamed among a few users.
 func (e *Engine) IDsNamedAmong(text string, users []ID) ([]ID, error) {
-	ids, err := e.idsNamed(text, func(words []string) ([]ID, error) { return e.people.FindAmong(accountNames{e.store, e}, words, users) })
+	ids, err := e.idsNamed(text, func(words []string) ([]ID, error) { return e.people.FindAmong(accountNames{e.store}, words, users) })
 	if len(ids) > 0 && !slices.Contains(users, ids[0]) { // the one with that username
 		ids = ids[1:]
 	}

@@ -41,7 +41,7 @@ func parseCursor(v []byte, err error) (crowdCursor, error) {
 
 // readCursor returns a member's cursor. It begins again when their time of joining changes, because @room means
 // other replies then.
-func readCursor(g getter, state engine.State, user, room engine.ID) (crowdCursor, error) {
+func readCursor(g getter, state engine.Reader, user, room engine.ID) (crowdCursor, error) {
 	cursor, err := parseCursor(g.get(cursorKey(user, room)))
 	if err != nil {
 		return crowdCursor{}, err

@@ -9,7 +9,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-type engineActivity = engine.ActivitySource
+// ActivityIndex implements engine.Store.
+func (s *Store) ActivityIndex() engine.ActivityIndex { return activityIndex{s} }
 
 type activityIndex struct{ s *Store }
 

@@ -92,7 +92,7 @@ func (t *markerTable) clear() {
 // markersAhead is how many of a user's markers one read adds. Lists of rooms ask for them in this order.
 const markersAhead = 12
 
-// Marker implements engine.Pages. It is cached, because every post to a direct room needs it.
+// Marker implements engine.Store. It is cached, because every post to a direct room needs it.
 func (s *Store) Marker(room, user engine.ID) (marker engine.ID, err error) {
 	c := s.cache
 	bypass := c.pending.Load() != nil && c.bypasses([]engine.Mark{s.Mark(engine.About(engine.AboutMarker, room, user))})

@@ -16,12 +16,12 @@ import (
 // own, from one iterator and with versions taken before it read. So whichever list stays in the cache shows
 // one state of the store, and is correct for its versions.
 
-// Newest implements engine.Pages. Bytes that are meant for one reader only are never Shared.
+// Newest implements engine.Store. Bytes that are meant for one reader only are never Shared.
 func (s *Store) Newest(room engine.ID, limit int, reader engine.ID) (engine.NewestPage, error) {
 	return s.newest(room, false, limit, reader)
 }
 
-// NewestCollapsed implements engine.Threads.
+// NewestCollapsed implements engine.Store.
 func (s *Store) NewestCollapsed(room engine.ID, limit int, reader engine.ID) (engine.NewestPage, error) {
 	return s.newest(room, true, limit, reader)
 }

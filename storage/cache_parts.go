@@ -2,7 +2,8 @@ package storage
 
 import "github.com/klatch-chat/klatch/engine"
 
-type engineParts = engine.Parts
+// Parts implements engine.Store.
+func (s *Store) Parts() engine.PartCache { return s.parts }
 
 // partCache implements engine.PartCache.
 type partCache struct {

@@ -14,7 +14,7 @@ import (
 //	AboutRole       Role
 //	AboutRoomsOf    RoomsOf, OpenRoomsOf
 //	AboutToken      TokenRevoked
-//	none            SignIns, and all of engine.Registry: rarely read, and not cached
+//	none            SignIns, and all of engine.Store: rarely read, and not cached
 //	AboutContent    everything about a room's messages
 //	AboutAmended    answers that new messages at a room's end do not change: pages with a Next,
 //	                a Message that was found, Reactors, the results of a search, and the messages in

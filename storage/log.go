@@ -209,7 +209,7 @@ func (s *Store) checkEnds(said engine.Position) error {
 	return done(it, err)
 }
 
-// RoomOf implements engine.Pages.
+// RoomOf implements engine.Store.
 func (s *Store) RoomOf(id engine.ID) (engine.ID, error) {
 	if e, ok := s.cache.find(new(roomOfKey(id))); ok {
 		return e.value.(engine.ID), nil

@@ -86,7 +86,7 @@ func (c *check) blocks() {
 	}
 }
 
-func (c *check) users(r engine.Reader, s engine.Secrets) {
+func (c *check) users(r engine.Reader, s engine.Reader) {
 	ids := c.o.userIDs()
 	names := c.o.shownNames(ids, c.o.user)
 	admin, admins := false, 0
@@ -176,7 +176,7 @@ func (c *check) rooms(r engine.Reader) {
 	c.named("room", names, r.RoomNamed)
 }
 
-func (c *check) secrets(s engine.Secrets) {
+func (c *check) secrets(s engine.Reader) {
 	tokens, invites, keys := map[engine.ID]bool{}, map[engine.ID]bool{}, map[engine.Origin][]byte{}
 	for _, e := range c.o.events {
 		switch p := e.Payload.(type) {
@@ -203,7 +203,7 @@ func (c *check) secrets(s engine.Secrets) {
 				taken++
 			}
 		}
-		n, err := s.(engine.InviteCounter).InviteUses(c.w.invites[i])
+		n, err := s.InviteUses(c.w.invites[i])
 		c.same("uses of an invite", n, taken, err)
 		used, err := s.InviteUsed(c.w.invites[i])
 		c.same("invite", used, invites[c.w.invites[i]], err)

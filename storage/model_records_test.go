@@ -133,7 +133,7 @@ func (o *oracle) records() map[recordName]*engine.Event {
 }
 
 // records checks each record alone, and the lists of each owner.
-func (c *check) records(r engine.RecordReader) {
+func (c *check) records(r engine.Reader) {
 	last, lists := c.o.records(), map[engine.ID][]engine.RecordSet{}
 	for _, e := range c.w.all {
 		if e.Kind != engine.KindRecordSet {

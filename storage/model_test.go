@@ -193,7 +193,7 @@ func (n *node) checkInside(tx engine.Tx, pos engine.Position) {
 		c.eachMessage(tx, room)
 	}
 	c.nonces(tx)
-	c.records(tx.(engine.RecordReader))
+	c.records(tx)
 }
 
 // checkLog reads the log back (I2): every event once, byte for byte.

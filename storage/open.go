@@ -62,7 +62,6 @@ func Open(dir string, opts Options) (*Store, error) {
 		s.guard.damage = s.damage
 		s.reads.damage = s.damage
 	}
-	s.engineActivity = engine.NewActivitySource(activityIndex{s})
 	s.stall.memtable = opts.shares().memtable
 	if opts.access == toDerive {
 		s.stall.memtable = 2 * scratchMemtable / stallMemtables
@@ -132,7 +131,7 @@ func (s *Store) openFiles(dir string, opts Options) (err error) {
 		return err
 	}
 	s.cache.damage = s.damage
-	s.engineParts = engine.NewParts(partCache{s.cache, s})
+	s.parts = partCache{s.cache, s}
 	if !s.readOnly {
 		if err := errors.Join(removeTempDirs(opts.FS, dir), dropOldBallast(opts.FS, dir), roomToOpen(opts.FS, dir)); err != nil {
 			return err

@@ -17,7 +17,7 @@ const (
 	searchBatch = 256     // messages that are read together
 )
 
-// Search implements engine.Searcher.
+// Search implements engine.Store.
 func (s *Store) Search(ctx context.Context, q *engine.SearchQuery, reader engine.ID) (engine.SearchPage, error) {
 	page := engine.SearchPage{Items: []engine.SearchResult{}}
 	query := search.Compile(q)

@@ -68,7 +68,7 @@ type indexer struct {
 	written chan error               // of the table that is being written; nil: none
 }
 
-// Index implements engine.Searcher.
+// Index implements engine.Store.
 func (s *Store) Index() {
 	s.indexing.Lock()
 	defer s.indexing.Unlock()
@@ -116,7 +116,7 @@ func (s *Store) suspendIndexer() (resume func()) {
 	}
 }
 
-// Indexed implements engine.Searcher.
+// Indexed implements engine.Store.
 func (s *Store) Indexed() (done, all uint64) {
 	x := s.indexer.Load()
 	if x == nil {

@@ -16,15 +16,13 @@ import (
 
 // Store is an engine.Store on Pebble.
 type Store struct {
-	engineParts
-	engineActivity
-
 	// Set by Open.
 	db       *pebble.DB
 	lock     *pebble.Lock
 	guard    *guard
 	space    space
 	cache    *cache
+	parts    engine.PartCache
 	reads    reads
 	log      *slog.Logger
 	origin   engine.Origin
@@ -89,8 +87,8 @@ type Store struct {
 }
 
 var (
-	_ engine.FullStore = (*Store)(nil)
-	_ engine.FullTx    = (*Tx)(nil)
+	_ engine.Store = (*Store)(nil)
+	_ engine.Tx    = (*Tx)(nil)
 )
 
 // heads is what the committer keeps in memory about the log and the views.

@@ -31,12 +31,12 @@ func (s *Store) listThreads(room engine.ID, prefix []byte) (ids []engine.ID, err
 	return ids, err
 }
 
-// ThreadsIn implements engine.Threads.
+// ThreadsIn implements engine.Store.
 func (s *Store) ThreadsIn(room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadCount, room))
 }
 
-// ThreadsOf implements engine.Threads.
+// ThreadsOf implements engine.Store.
 func (s *Store) ThreadsOf(user, room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadOfUser, user, room))
 }
@@ -73,12 +73,12 @@ func (s *Store) ThreadsAndMentions(user engine.ID, limit int) (threads []engine.
 	return threads, mentioned, true, done(it, nil)
 }
 
-// ThreadUsers implements engine.Threads.
+// ThreadUsers implements engine.Store.
 func (s *Store) ThreadUsers(room, root engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadUser, room, root))
 }
 
-// Involved implements engine.Threads.
+// Involved implements engine.Store.
 func (s *Store) Involved(user, room, root engine.ID) (bool, error) {
 	v, err := s.get(threadKey(threadOfUser, user, room, root))
 	if err != nil {
@@ -88,7 +88,7 @@ func (s *Store) Involved(user, room, root engine.ID) (bool, error) {
 	return n > 0, err
 }
 
-// LiveReplies implements engine.Threads.
+// LiveReplies implements engine.Store.
 func (s *Store) LiveReplies(room, root engine.ID, yield func(engine.Reply) bool) error {
 	it, err := s.iter(threadPrefix(threadReply, room, root))
 	if err != nil {

@@ -47,7 +47,7 @@ func (t *Tx) keepAvatar(owner engine.ID, before, now engine.StoredFile) error {
 	return t.addCount(idKey(kindFileBytes, r.user), r.bytes())
 }
 
-// AvatarOf implements engine.Avatars.
+// AvatarOf implements engine.Store.
 func (s *Store) AvatarOf(owner engine.ID) (h engine.FileHash, err error) {
 	v, err := s.get(idKey(kindFiles, owner, owner))
 	if err == nil && v == nil {

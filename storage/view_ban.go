@@ -46,7 +46,7 @@ func banOf(k key, v []byte) (engine.Ban, error) {
 	return engine.Ban{User: k.ids[0], Network: k.text, Reason: r.Reason, CreatedAt: r.Version.Time(), Until: r.Until, By: r.By}, nil
 }
 
-// Bans implements engine.Registry.
+// Bans implements engine.Store.
 func (s *Store) Bans() (list []engine.Ban, err error) {
 	for _, kind := range []byte{kindUserBan, kindNetBan} {
 		err := s.scan([]byte{kind}, func(k key, v []byte) error {
@@ -64,7 +64,7 @@ func (s *Store) Bans() (list []engine.Ban, err error) {
 	return list, nil
 }
 
-// BanOf implements engine.Registry.
+// BanOf implements engine.Store.
 func (s *Store) BanOf(subject engine.Ban) (engine.Ban, error) {
 	k := key{kind: kindUserBan, ids: [3]engine.ID{subject.User}, numbers: 1}
 	if subject.Network != "" {

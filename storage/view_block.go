@@ -45,7 +45,7 @@ func (s *Store) blocks(user engine.ID) (blockSet, error) {
 	})
 }
 
-// Blocks implements engine.Blocklist.
+// Blocks implements engine.Store.
 func (s *Store) Blocks(user engine.ID) ([]engine.ID, error) {
 	targets, err := s.blocks(user)
 	return slices.Clone(targets), err
@@ -104,13 +104,13 @@ func (s *Store) LastFor(room, reader engine.ID) (engine.ID, error) {
 	})
 }
 
-// Blocked implements engine.Blocklist.
+// Blocked implements engine.Store.
 func (s *Store) Blocked(user, target engine.ID) (bool, error) {
 	targets, err := s.blocks(user)
 	return targets.has(target), err
 }
 
-// Blocked implements engine.Blocklist.
+// Blocked implements engine.Store.
 func (t *Tx) Blocked(user, target engine.ID) (bool, error) { return readBlocked(t, user, target) }
 
 func readBlocked(g getter, user, target engine.ID) (bool, error) {

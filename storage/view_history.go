@@ -22,7 +22,7 @@ type source interface {
 	newer(from engine.ID, inclusive bool, n int) ([]*message, error)
 }
 
-// History implements engine.Pages.
+// History implements engine.Store.
 func (s *Store) History(room engine.ID, r engine.Range, reader engine.ID) (engine.Page, error) {
 	return s.history(room, r, reader, r.Collapsed)
 }
@@ -55,7 +55,7 @@ func (s *Store) newestMessages(room engine.ID, n int) (all engine.Page, err erro
 	}
 }
 
-// Replies implements engine.Pages.
+// Replies implements engine.Store.
 func (s *Store) Replies(room, parent engine.ID, r engine.Range, reader engine.ID) (engine.Page, error) {
 	mark := s.Mark(engine.About(engine.AboutAmended, room, engine.ID{}))
 	it, err := s.messages(room)
@@ -309,7 +309,7 @@ func (t *thread) take(ok bool, step func() bool, n int) (list []*message, err er
 	return list, t.index.Error()
 }
 
-// Last implements engine.Pages.
+// Last implements engine.Store.
 func (s *Store) Last(room engine.ID) (engine.ID, error) {
 	a := engine.About(engine.AboutContent, room, engine.ID{})
 	return cached(s.cache, a, a, a, 0, func() (engine.ID, error) { return s.readLast(room) })

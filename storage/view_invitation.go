@@ -35,17 +35,17 @@ func (t *Tx) invitation(invite engine.ID, r invitationRecord) error {
 	return t.set(k, b)
 }
 
-// InviteUses implements engine.InviteCounter.
+// InviteUses implements engine.Reader.
 func (s *Store) InviteUses(invite engine.ID) (int, error) {
 	return readCount(s, idKey(kindInviteUses, invite))
 }
 
-// InviteUses implements engine.InviteCounter.
+// InviteUses implements engine.Reader.
 func (t *Tx) InviteUses(invite engine.ID) (int, error) {
 	return readCount(t, idKey(kindInviteUses, invite))
 }
 
-// Invitation implements engine.Registry.
+// Invitation implements engine.Store.
 func (s *Store) Invitation(id engine.ID) (engine.Invitation, error) {
 	v, err := orNotFound(s.get(idKey(kindInvitation, id)))
 	if err != nil {
@@ -77,7 +77,7 @@ func (s *Store) invitation(id engine.ID, v []byte) (engine.Invitation, error) {
 	return i, err
 }
 
-// Invitations implements engine.Registry. It returns the newest first, because IDs sort by time.
+// Invitations implements engine.Store. It returns the newest first, because IDs sort by time.
 func (s *Store) Invitations(limit int) (list []engine.Invitation, err error) {
 	it, err := s.iter([]byte{kindInvitation})
 	if err != nil {

@@ -128,7 +128,7 @@ func (t *Tx) listMember(room, user engine.ID, before, after engine.Role) error {
 	return t.addCount(idKey(kindMembers, room), by)
 }
 
-// Members implements engine.Pages. For a member whose account has not arrived yet, it returns only
+// Members implements engine.Store. For a member whose account has not arrived yet, it returns only
 // the ID.
 func (s *Store) Members(room, after engine.ID, limit int) ([]engine.Member, error) {
 	list, err := s.roomMembers(room, after, limit)
@@ -171,7 +171,7 @@ func (s *Store) roomMembers(room, after engine.ID, limit int) ([]engine.Membersh
 // users have no more than the first number.
 var cachedRooms = [...]int{32, 1000}
 
-// RoomsOf implements engine.Pages. It skips deleted rooms, and those whose creation has not
+// RoomsOf implements engine.Store. It skips deleted rooms, and those whose creation has not
 // arrived yet.
 func (s *Store) RoomsOf(user, after engine.ID, limit int) ([]engine.Membership, error) {
 	if !after.IsZero() {

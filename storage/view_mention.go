@@ -66,13 +66,7 @@ type mentionRange struct{ target, room, after, before engine.ID }
 // maxSkippedMentions is how many mentions by blocked users a scan steps over before it reads by author.
 const maxSkippedMentions = 200
 
-// Mentions implements engine.Threads.
-func (s *Store) Mentions(target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
-	return s.eachMention(mentionRange{target: target, room: room, before: before}, nil, yield)
-}
-
-// MentionsExcept is Mentions without those by some authors, who are in order. Its cost does not grow
-// with the number of their mentions.
+// MentionsExcept implements engine.Store. Its cost does not grow with the number of mentions by those authors.
 func (s *Store) MentionsExcept(authors []engine.ID, target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
 	if target.IsZero() {
 		if mentioned, err := s.mentionsEveryone(room); err != nil || !mentioned {

@@ -88,7 +88,7 @@ func readRoomsNamed(g getter, name string) (ids []engine.ID, err error) {
 	return ids, err
 }
 
-// RoomsNamed implements engine.RoomFinder.
+// RoomsNamed implements engine.Reader.
 func (s *Store) RoomsNamed(name string) ([]engine.ID, error) {
 	a := engine.AboutRoomName(name)
 	ids, err := cached(s.cache, engine.AboutRoomName(string(suffixMark)+name), a, a, 32,
@@ -96,7 +96,7 @@ func (s *Store) RoomsNamed(name string) ([]engine.ID, error) {
 	return slices.Clone(ids), err
 }
 
-// RoomsNamed implements engine.RoomFinder.
+// RoomsNamed implements engine.Reader.
 func (t *Tx) RoomsNamed(name string) ([]engine.ID, error) { return readRoomsNamed(t, name) }
 
 func cutSuffix(name string) (plain, sfx string) {
@@ -264,7 +264,7 @@ func (t *Tx) renamed(space byte, subject, id engine.ID, list []idPair) {
 	}
 }
 
-// Conflicts implements engine.Pages. It reads the claims of all names.
+// Conflicts implements engine.Store. It reads the claims of all names.
 func (s *Store) Conflicts(limit int) (out []engine.Conflict, err error) {
 	limit = max(limit, 1)
 	prefix := []byte{kindName}

@@ -55,7 +55,7 @@ func (t *Tx) setVersioned(k []byte, version engine.ID, value []byte) error {
 	return t.set(k, append(version[:], value...))
 }
 
-// RoomsEverNamed implements engine.NameHistory.
+// RoomsEverNamed implements engine.Store.
 func (s *Store) RoomsEverNamed(name string) ([]engine.ID, error) {
 	id, tag := nameID(name), nameTag(spaceRoom, name)
 	rooms, err := cached(s.cache, engine.About(answerEverNamed, id, engine.ID{}), tag, tag, 32, func() (rooms []engine.ID, err error) {
@@ -74,7 +74,7 @@ func (s *Store) RoomsEverNamed(name string) ([]engine.ID, error) {
 	return slices.Clone(rooms), err
 }
 
-// NamedBy implements engine.NameHistory.
+// NamedBy implements engine.Store.
 func (s *Store) NamedBy(room engine.ID, name string) (user engine.ID, at engine.Time, err error) {
 	v, err := orNotFound(s.get(idKey(kindNameHistory, nameID(name), room)))
 	if err == nil && len(v) != 2*idSize {
@@ -86,7 +86,7 @@ func (s *Store) NamedBy(room engine.ID, name string) (user engine.ID, at engine.
 	return engine.ID(v[idSize:]), engine.ID(v[:idSize]).Time(), nil
 }
 
-// RoomState implements engine.NameHistory.
+// RoomState implements engine.Store.
 func (s *Store) RoomState(id engine.ID) (engine.RoomState, error) {
 	tag := engine.About(engine.AboutRoom, id, engine.ID{})
 	return cached(s.cache, engine.About(answerRoomState, id, engine.ID{}), tag, tag, 64, func() (engine.RoomState, error) {
@@ -98,13 +98,13 @@ func (s *Store) RoomState(id engine.ID) (engine.RoomState, error) {
 	})
 }
 
-// RoleChanged implements engine.NameHistory.
+// RoleChanged implements engine.Store.
 func (s *Store) RoleChanged(room, user engine.ID) (engine.Time, error) {
 	m, err := readMember(s, room, user)
 	return m.version.Time(), err
 }
 
-// RoleChanged is that of engine.NameHistory, with the events of the batch.
+// RoleChanged is that of engine.Store, with the events of the batch.
 func (t *Tx) RoleChanged(room, user engine.ID) (engine.Time, error) {
 	m, err := readMember(t, room, user)
 	return m.version.Time(), err
@@ -137,7 +137,7 @@ func (s *Store) ProfileChanged(user engine.ID) (at engine.Time, err error) {
 	return at, nil
 }
 
-// UsersNamed implements engine.NameHistory.
+// UsersNamed implements engine.Store.
 func (s *Store) UsersNamed(name string) (ids []engine.ID, err error) {
 	list, err := readClaims(s, nameKey(spaceUser, name))
 	for _, c := range list {

@@ -118,7 +118,7 @@ func (s *Store) Nonce(user engine.ID, nonce string) (visible, hidden []engine.Me
 	return readNonce(s, user, nonce)
 }
 
-// Posted implements engine.PostReader.
+// Posted implements engine.Reader.
 func (t *Tx) Posted(room, id engine.ID) (*engine.Posted, error) {
 	m, err := t.message(room, id)
 	if err == nil && m.posted == nil {

@@ -2,7 +2,7 @@ package storage
 
 import "github.com/klatch-chat/klatch/engine"
 
-// Posted implements engine.PostReader.
+// Posted implements engine.Reader.
 func (s *Store) Posted(room, id engine.ID) (*engine.Posted, error) {
 	m, err := s.message(room, id)
 	if err != nil {

@@ -238,7 +238,7 @@ func (r *reactorScan) close(err error) error {
 	return done(r.it, err)
 }
 
-// Reactors implements engine.Pages.
+// Reactors implements engine.Store.
 func (s *Store) Reactors(room engine.ID, messages []engine.Message) (users []engine.ID, ok bool, err error) {
 	var all reactors
 	scan := reactorScan{s: s, room: room, left: reactorSteps}

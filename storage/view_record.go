@@ -250,7 +250,7 @@ func readRecord(g getter, owner engine.ID, p engine.RecordSet) (engine.RecordSet
 	return withValue(p, v)
 }
 
-// Record implements engine.RecordReader.
+// Record implements engine.Reader.
 func (s *Store) Record(owner, message engine.ID, typ, key string) (engine.RecordSet, error) {
 	if s.lacksRecords(owner, typ) {
 		return engine.RecordSet{}, engine.ErrNotFound
@@ -261,12 +261,12 @@ func (s *Store) Record(owner, message engine.ID, typ, key string) (engine.Record
 	return cached(s.cache, answer, tag, tag, 0, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
 }
 
-// Record implements engine.RecordReader.
+// Record implements engine.Reader.
 func (t *Tx) Record(owner, message engine.ID, typ, key string) (engine.RecordSet, error) {
 	return readRecord(t, owner, engine.RecordSet{Type: typ, Key: key, Message: message})
 }
 
-// Records implements engine.RecordReader.
+// Records implements engine.Reader.
 func (s *Store) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 	if s.lacksRecords(owner, typ) {
 		return nil, nil
@@ -274,7 +274,7 @@ func (s *Store) Records(owner engine.ID, typ string) ([]engine.RecordSet, error)
 	return s.records(owner, typ, typ+removedType, nil)
 }
 
-// Records implements engine.RecordReader.
+// Records implements engine.Reader.
 func (t *Tx) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 	return t.s.records(owner, typ, typ+removedType, t)
 }
@@ -285,7 +285,7 @@ func (s *Store) MessageRecords(room, message engine.ID, typ string) ([]engine.Re
 	return s.records(room, prefix, prefix+"\xff", nil)
 }
 
-// RecordsAfter implements engine.RecordPager.
+// RecordsAfter implements engine.Store.
 func (s *Store) RecordsAfter(owner engine.ID, typ, key string, limit int) (list []engine.RecordSet, err error) {
 	if s.lacksRecords(owner, typ) {
 		return nil, nil
@@ -362,8 +362,8 @@ func readRecordKey(g getter, id engine.ID) (string, error) {
 	return r.Password.Value, nil
 }
 
-// RecordKey implements engine.RecordReader.
+// RecordKey implements engine.Reader.
 func (s *Store) RecordKey(id engine.ID) (string, error) { return readRecordKey(s, id) }
 
-// RecordKey implements engine.RecordReader.
+// RecordKey implements engine.Reader.
 func (t *Tx) RecordKey(id engine.ID) (string, error) { return readRecordKey(t, id) }

@@ -6,7 +6,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// Account implements engine.Registry.
+// Account implements engine.Store.
 func (s *Store) Account(id engine.ID) (engine.Account, error) {
 	u, err := s.User(id)
 	if err != nil {
@@ -34,7 +34,7 @@ func (s *Store) Account(id engine.ID) (engine.Account, error) {
 	return a, err
 }
 
-// Users implements engine.Registry.
+// Users implements engine.Store.
 func (s *Store) Users(after engine.ID, limit int) ([]engine.ID, error) {
 	return s.existing(kindUser, after, limit, func(v []byte) (bool, error) {
 		r := new(userRecord)
@@ -43,7 +43,7 @@ func (s *Store) Users(after engine.ID, limit int) ([]engine.ID, error) {
 	})
 }
 
-// EachName implements engine.Names.
+// EachName implements engine.Store.
 func (s *Store) EachName(fn func(id engine.ID, username, displayName string)) error {
 	return s.scan([]byte{kindUser}, func(k key, v []byte) error {
 		r := new(userRecord)
@@ -73,7 +73,7 @@ type scannedRoom struct {
 	Title   *register[string] `cbor:"9,keyasint"`
 }
 
-// ScanAccounts implements engine.Scanner.
+// ScanAccounts implements engine.Store.
 func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) error {
 	records, err := newProber(s.view()) // most accounts lack the records of guests and suspensions
 	if err != nil {
@@ -93,7 +93,7 @@ func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) erro
 	return done(&iterator{records.it, &s.reads}, err)
 }
 
-// ScanRooms implements engine.Scanner.
+// ScanRooms implements engine.Store.
 func (s *Store) ScanRooms(after engine.ID, fn func(engine.Room) bool) error {
 	return s.listAfter([]byte{kindRoom}, idKey(kindRoom, after), func(k key, v []byte) (bool, error) {
 		var part scannedRoom
@@ -105,7 +105,7 @@ func (s *Store) ScanRooms(after engine.ID, fn func(engine.Room) bool) error {
 	})
 }
 
-// Rooms implements engine.Registry.
+// Rooms implements engine.Store.
 func (s *Store) Rooms(after engine.ID, limit int) ([]engine.ID, error) {
 	return s.existing(kindRoom, after, limit, func(v []byte) (bool, error) {
 		r := new(roomRecord)
@@ -127,7 +127,7 @@ func (s *Store) existing(kind byte, after engine.ID, limit int, exists func(reco
 	return ids, err
 }
 
-// RoomMade implements engine.Registry.
+// RoomMade implements engine.Store.
 func (s *Store) RoomMade(id engine.ID) (engine.Time, error) {
 	r, err := readRoomRecord(s, id)
 	if err == nil && !r.exists() {

@@ -213,7 +213,7 @@ func (t *Tx) changeRoom(id engine.ID, apply func(r *roomRecord)) error {
 	return t.reveal(id, r.claim().name)
 }
 
-// DefaultRooms implements engine.Defaults.
+// DefaultRooms implements engine.Store.
 func (s *Store) DefaultRooms() (rooms []engine.ID, err error) {
 	rooms, err = cached(s.cache, defaultTag, publicTag, publicTag, 64, func() (rooms []engine.ID, err error) {
 		err = s.scan([]byte{kindDefault}, func(k key, _ []byte) error { rooms = append(rooms, k.ids[0]); return nil })
@@ -222,7 +222,7 @@ func (s *Store) DefaultRooms() (rooms []engine.ID, err error) {
 	return slices.Clone(rooms), err
 }
 
-// PublicRooms implements engine.Pages. The cursor is a key of the index.
+// PublicRooms implements engine.Store. The cursor is a key of the index.
 func (s *Store) PublicRooms(after string, limit int) (rooms []engine.Room, next string, err error) {
 	start := []byte{kindPublic, noSuffix}
 	if after != "" {

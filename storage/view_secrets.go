@@ -41,13 +41,13 @@ func (t *Tx) revoke(e *engine.Event, p *engine.TokenRevoked) error {
 
 func isPresent(value []byte, err error) (bool, error) { return value != nil, err }
 
-// TokenRevoked implements engine.Secrets.
+// TokenRevoked implements engine.Reader.
 func (s *Store) TokenRevoked(token engine.ID) (bool, error) {
 	a := engine.About(engine.AboutToken, token, engine.ID{})
 	return cached(s.cache, a, a, a, 0, func() (bool, error) { return isPresent(s.probe(idKey(kindToken, token))) })
 }
 
-// TokenRevoked implements engine.Secrets.
+// TokenRevoked implements engine.Reader.
 func (t *Tx) TokenRevoked(token engine.ID) (bool, error) {
 	return isPresent(t.get(idKey(kindToken, token)))
 }
@@ -61,33 +61,33 @@ func readNodeKey(g getter, o engine.Origin) ([]byte, error) {
 	return append([]byte(nil), public...), err
 }
 
-// NodeKey implements engine.Secrets.
+// NodeKey implements engine.Reader.
 func (s *Store) NodeKey(o engine.Origin) ([]byte, error) {
 	a := engine.AboutKeyOf(o)
 	public, err := cached(s.cache, a, a, a, 32, func() ([]byte, error) { return readNodeKey(s, o) })
 	return slices.Clone(public), err
 }
 
-// NodeKey implements engine.Secrets.
+// NodeKey implements engine.Reader.
 func (t *Tx) NodeKey(o engine.Origin) ([]byte, error) { return readNodeKey(t, o) }
 
-// InviteUsed implements engine.Secrets.
+// InviteUsed implements engine.Reader.
 func (s *Store) InviteUsed(invite engine.ID) (bool, error) {
 	return isPresent(s.probe(idKey(kindInvite, invite)))
 }
 
-// InviteUsed implements engine.Secrets.
+// InviteUsed implements engine.Reader.
 func (t *Tx) InviteUsed(invite engine.ID) (bool, error) {
 	return isPresent(t.get(idKey(kindInvite, invite)))
 }
 
-// HasAdmin implements engine.Secrets.
+// HasAdmin implements engine.Reader.
 func (s *Store) HasAdmin() (bool, error) { return isPresent(s.get(adminsKey())) }
 
-// Admins implements engine.Secrets.
+// Admins implements engine.Reader.
 func (s *Store) Admins() (int, error) { return readAdmins(s) }
 
-// Admins implements engine.Secrets.
+// Admins implements engine.Reader.
 func (t *Tx) Admins() (int, error) { return readAdmins(t) }
 
 func readAdmins(g getter) (int, error) {
@@ -107,5 +107,5 @@ func readCount(g getter, k []byte) (int, error) {
 	return parseCount(v)
 }
 
-// HasAdmin implements engine.Secrets.
+// HasAdmin implements engine.Reader.
 func (t *Tx) HasAdmin() (bool, error) { return isPresent(t.get(adminsKey())) }

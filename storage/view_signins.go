@@ -108,7 +108,7 @@ func (t *Tx) endSignIn(user, token engine.ID) error {
 	return t.del(k)
 }
 
-// SignIns implements engine.Secrets.
+// SignIns implements engine.Reader.
 func (s *Store) SignIns(user engine.ID) (list []engine.SignIn, err error) {
 	err = s.eachSignIn(user, func(token engine.ID, v []byte) error {
 		list, err = appendSignIn(list, token, v)
@@ -131,7 +131,7 @@ func (s *Store) eachSignIn(user engine.ID, fn func(token engine.ID, value []byte
 	})
 }
 
-// SignIns implements engine.Secrets. It returns those on disk, with the changes of the batch, and
+// SignIns implements engine.Reader. It returns those on disk, with the changes of the batch, and
 // those that the batch has added.
 func (t *Tx) SignIns(user engine.ID) (list []engine.SignIn, err error) {
 	added := t.signIns[user]

@@ -31,7 +31,7 @@ func (t *Tx) read(e *engine.Event, p *engine.Read) error {
 	return t.set(k, slices.Clone(p.Message[:]))
 }
 
-// Unread implements engine.Pages. For a marker before the room's tail, the answer is cached until the room's
+// Unread implements engine.Store. For a marker before the room's tail, the answer is cached until the room's
 // messages, the marker or the user's blocks change.
 func (s *Store) Unread(room, user engine.ID) (engine.Unread, error) {
 	marker, err1 := s.Marker(room, user)

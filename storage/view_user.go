@@ -131,25 +131,25 @@ func (t *Tx) credentials(user engine.ID) (credentials, error) {
 	return readCredentials(t, user)
 }
 
-// Credentials implements engine.Secrets.
+// Credentials implements engine.Reader.
 func (s *Store) Credentials(user engine.ID) (phc string, changed engine.ID, err error) {
 	c, err := s.credentials(user)
 	return c.phc, c.changed, err
 }
 
-// Credentials implements engine.Secrets.
+// Credentials implements engine.Reader.
 func (t *Tx) Credentials(user engine.ID) (phc string, changed engine.ID, err error) {
 	c, err := t.credentials(user)
 	return c.phc, c.changed, err
 }
 
-// Standing implements engine.Secrets.
+// Standing implements engine.Reader.
 func (s *Store) Standing(user engine.ID) (engine.Standing, error) {
 	c, err := s.credentials(user)
 	return c.Standing, err
 }
 
-// Standing implements engine.Secrets.
+// Standing implements engine.Reader.
 func (t *Tx) Standing(user engine.ID) (engine.Standing, error) {
 	c, err := t.credentials(user)
 	return c.Standing, err

@@ -122,7 +122,7 @@ func (n *Node) CaughtUp() bool {
 // checkHealth moves the clients away while this node cannot apply events and another node is ready.
 func (n *Node) checkHealth() {
 	var reason *engine.Error
-	if s, ok := n.store.(interface{ Writable() error }); ok && s.Writable() != nil {
+	if n.store.Writable() != nil {
 		reason = errFull
 	}
 	n.mu.Lock()

@@ -39,7 +39,7 @@ type manifest struct {
 	Version string    `json:"version"` // of the program
 	Parts   []string  `json:"parts"`   // the SHA-256 of each
 	Floors  []string  `json:"floors"`
-	// Indexes is Parts for the chunks of a peering.IndexedSnapshot.
+	// Indexes is Parts for the chunks of Snapshot.NextIndex.
 	Indexes      []string `json:"indexes,omitempty"`
 	IndexVersion string   `json:"index_version,omitempty"`
 	// Erased is set if the store was erased, and padding lies between Erased.Last and Mark.
@@ -173,9 +173,9 @@ func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgen
 		})
 	}
 	err = write(snapshot.Next, &m.Parts)
-	if s, ok := snapshot.(peering.IndexedSnapshot); ok && err == nil {
-		m.IndexVersion = s.IndexVersion()
-		err = write(func() ([]byte, error) { return peering.NextIndex(s, n.log) }, &m.Indexes)
+	if err == nil {
+		m.IndexVersion = snapshot.IndexVersion()
+		err = write(func() ([]byte, error) { return peering.NextIndex(snapshot, n.log) }, &m.Indexes)
 	}
 	if err != nil {
 		return m, err
@@ -237,7 +237,7 @@ const downloadLogEvery = 5 * time.Second
 // download writes a snapshot to a seed, with the indexes if they are of its version and readable.
 func (n *Node) download(ctx context.Context, m manifest, seed engine.Seed) error {
 	needed, taken, logged := len(m.Parts), 0, time.Now()
-	if m.IndexVersion == peering.SeedIndexVersion(seed) {
+	if m.IndexVersion == seed.IndexVersion() {
 		m.Parts = slices.Concat(m.Parts, m.Indexes)
 	}
 	err := parts.Read(ctx, len(m.Parts), 1, func(ctx context.Context, i int) ([]byte, error) {

@@ -81,7 +81,7 @@ func (s *server) awaitCaches() {
 		return
 	}
 	s.cache.wait()
-	engine.WaitForParts(s.engine)
+	s.engine.Store().Parts().Wait()
 }
 
 func (s *server) mark(kind engine.SubjectKind, a, b engine.ID) engine.Mark {

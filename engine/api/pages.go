@@ -66,7 +66,7 @@ func (s *server) listReplies(r *request, room engine.Room) (reply, error) {
 
 // bypassesParts reports whether a page is read from the store, and not cached.
 func (s *server) bypassesParts(r *request, room engine.Room, q pageRequest) bool {
-	if refusesCache(r.Request) || !engine.CachesParts(s.engine) {
+	if refusesCache(r.Request) {
 		return true
 	}
 	if s.engine.Streaming(room.ID) { // its text grows without a write, so no cache has it

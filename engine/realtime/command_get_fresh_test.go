@@ -27,7 +27,7 @@ func TestGetCachesThreadsOnlyForCrowds(t *testing.T) {
 	openTwice := func() api.Stats {
 		for range 2 {
 			want(t, r.get(fmt.Sprint("/rooms/hall/messages/", root, "/replies"))[0], fields{"status": int64(200)})
-			engine.WaitForParts(e)
+			e.Store().Parts().Wait()
 		}
 		return rest.Stats()
 	}

@@ -22,11 +22,5 @@ const (
 	Stays    = "stays"
 )
 
-// AccountReader is the store or a batch's transaction.
-type AccountReader interface {
-	engine.Reader
-	engine.Secrets
-}
-
 // WaysIn lists a feature's ways into an account. It may run in the committer.
-type WaysIn func(e *engine.Engine, from AccountReader, user engine.ID) ([]WayIn, error)
+type WaysIn func(e *engine.Engine, from engine.Reader, user engine.ID) ([]WayIn, error)

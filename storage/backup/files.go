@@ -37,12 +37,6 @@ func splitPartName(name string) (h engine.FileHash, n int) {
 	return h, n
 }
 
-// fileLister is an optional interface of Store. Package storage describes the methods.
-type fileLister interface {
-	NamedFiles(fn func(engine.StoredFile) error) error
-	HeldFiles(fn func(engine.StoredFile) error) error
-}
-
 // files writes each content that the snapshot needs, once, except those that the target has. It
 // returns the uses of those that it cannot read. Then it adds what exists of rooms on hold.
 func (m *making) files(src Source) (lacks []storage.NeededFile, err error) {
@@ -67,19 +61,15 @@ func (m *making) files(src Source) (lacks []storage.NeededFile, err error) {
 			lacks = append(lacks, f)
 		}
 	}
-	store, ok := src.Store.(fileLister)
-	if !ok {
-		return lacks, nil
-	}
-	if err := c.saveHeld(store, saved); err != nil || len(lacks) == 0 || src.Store.Position().Equal(m.manifest.Position) {
+	if err := c.saveHeld(src.Store, saved); err != nil || len(lacks) == 0 || src.Store.Position().Equal(m.manifest.Position) {
 		return lacks, err
 	}
-	return m.withoutDeleted(store, lacks)
+	return m.withoutDeleted(src.Store, lacks)
 }
 
 // saveHeld copies the contents of rooms on hold that have not been tried. Those of deleted messages
 // may have been removed before the hold began, so none counts as missing.
-func (c *fileCopier) saveHeld(store fileLister, tried map[engine.FileHash]bool) error {
+func (c *fileCopier) saveHeld(store Store, tried map[engine.FileHash]bool) error {
 	var held []engine.StoredFile
 	// A malformed message must not prevent a backup: a check reports it.
 	_ = store.HeldFiles(func(f engine.StoredFile) error { held = append(held, f); return c.ctx.Err() })

@@ -15,11 +15,13 @@ import (
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
-// Store is the store to back up.
+// Store is the store to back up. Package storage describes the methods.
 type Store interface {
 	Origin() engine.Origin
 	Position() engine.Position
 	Snapshot() (engine.Snapshot, error)
+	NamedFiles(fn func(engine.StoredFile) error) error
+	HeldFiles(fn func(engine.StoredFile) error) error
 }
 
 // Source is the content of a new backup.

@@ -17,7 +17,7 @@ func (s *Summary) Lacks() []storage.NeededFile { return s.lacks }
 // withoutDeleted removes from lacks the contents that no message names any more. An erasure on another
 // node does not wait for this backup, and may have removed them since the snapshot. The caller checks
 // that the store has changed: an older version may have left the view of a stopped one incomplete.
-func (m *making) withoutDeleted(store fileLister, lacks []storage.NeededFile) ([]storage.NeededFile, error) {
+func (m *making) withoutDeleted(store Store, lacks []storage.NeededFile) ([]storage.NeededFile, error) {
 	deleted := map[engine.FileHash]bool{}
 	for _, f := range lacks {
 		deleted[f.Hash] = true

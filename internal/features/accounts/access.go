@@ -11,7 +11,7 @@ import (
 var errSuspended = &engine.Error{Code: engine.CodeForbidden, Message: "the identity provider no longer admits this account: use single sign-on, or ask an administrator to unlink it"}
 
 // checkProvider tells the holder of a suspended account's password, or of a link that sets one, what to do.
-func checkProvider(from engine.Secrets, user engine.ID) error {
+func checkProvider(from engine.Reader, user engine.ID) error {
 	st, err := from.Standing(user)
 	if st.Suspended {
 		return errSuspended
@@ -19,7 +19,7 @@ func checkProvider(from engine.Secrets, user engine.ID) error {
 	return engine.IgnoreNotFound(err)
 }
 
-func passwordWay(_ *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
+func passwordWay(_ *engine.Engine, from engine.Reader, user engine.ID) ([]feature.WayIn, error) {
 	phc, _, err := from.Credentials(user)
 	if phc == "" {
 		return nil, err
@@ -31,7 +31,7 @@ func passwordWay(_ *engine.Engine, from feature.AccountReader, user engine.ID) (
 	return []feature.WayIn{way}, err
 }
 
-func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
+func waysIn(e *engine.Engine, from engine.Reader, user engine.ID) ([]feature.WayIn, error) {
 	ways, err1 := passwordWay(e, from, user)
 	sessions, err2 := SignIns(e, from, user)
 	for _, s := range sessions {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -38,7 +37,7 @@ func deviceOrigin(user engine.ID, key string) engine.Origin {
 }
 
 // devices lists the sign-ins of a user's push subscriptions that have no token, and are not revoked.
-func devices(from feature.AccountReader, user engine.ID) (list []engine.SignIn, err error) {
+func devices(from engine.Reader, user engine.ID) (list []engine.SignIn, err error) {
 	records, err := PushDevices.List(from, engine.OfUser(user))
 	if err != nil || len(records) == 0 {
 		return nil, err

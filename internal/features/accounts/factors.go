@@ -94,7 +94,7 @@ var factorLacks = engine.Derived[factorLack]{Build: func(e *engine.Engine, user 
 	if u, err := store.User(user); err != nil || !u.Admin() || u.Bot {
 		return none, engine.IgnoreNotFound(err)
 	}
-	marks.Add(e, FactorRequirement.Subject(e))
+	marks.Add(e, FactorRequirement.Subject())
 	if required, err := FactorRequired(store, user); err != nil || !required {
 		return none, err
 	}

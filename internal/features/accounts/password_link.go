@@ -133,11 +133,7 @@ func openLink(ctx context.Context, e *engine.Engine, link string) (engine.Claims
 
 // checkLink refuses a link that was used, whose account may not sign in, or whose maker is no
 // longer an administrator or has had all sessions revoked since.
-func checkLink(e *engine.Engine, in interface {
-	engine.AccountStates
-	engine.Secrets
-	engine.Reader
-}, c engine.Claims) error {
+func checkLink(e *engine.Engine, in engine.Reader, c engine.Claims) error {
 	if err := engine.FirstError(checkLinkAddress(in, c), checkProvider(in, c.User), checkLinkSource(e, c.By, c.File)); err != nil {
 		return err
 	}

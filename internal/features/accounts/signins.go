@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // SignInLimit is the number of sign-ins that a user may have. One more ends the one that expires first.
@@ -124,7 +123,7 @@ func EndTokens(b *engine.Batch, user engine.ID) error {
 }
 
 // SignIns returns a user's sign-ins and push devices that have not expired, oldest first.
-func SignIns(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]engine.SignIn, error) {
+func SignIns(e *engine.Engine, from engine.Reader, user engine.ID) ([]engine.SignIn, error) {
 	tokens, err1 := from.SignIns(user)
 	pushed, err2 := devices(from, user)
 	granted, err3 := unlistedGrants(from, user, tokens)
@@ -134,7 +133,7 @@ func SignIns(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]en
 }
 
 // unlistedGrants returns the valid grants that have no sign-in, as after an export without secrets.
-func unlistedGrants(from feature.AccountReader, user engine.ID, listed []engine.SignIn) (list []engine.SignIn, _ error) {
+func unlistedGrants(from engine.Reader, user engine.ID, listed []engine.SignIn) (list []engine.SignIn, _ error) {
 	type terms struct {
 		Host    string      `json:"host"`
 		Expires engine.Time `json:"expires_at"`
@@ -215,9 +214,6 @@ func RevokeOthers(ctx context.Context, e *engine.Engine, who *engine.Identity) (
 		others := slices.DeleteFunc(list, func(s engine.SignIn) bool { return s.ID == who.Token })
 		if err := RevokeAll(b, who.User, others); err != nil {
 			return err
-		}
-		if e.Requires("RecordReader") != nil {
-			return nil // an embedder's store may have no records
 		}
 		return engine.SoleSessions.SetIn(b, engine.OfUser(who.User), "", engine.SoleSession{Kept: who.Token, Since: b.Id(b.Stamp())})
 	})

@@ -42,7 +42,7 @@ func TestSubjectReachesCachedMessages(t *testing.T) {
 		shown := func() bool {
 			page, err := engine.CachedPage(n.Engine, engine.PageQuery{Room: room, Range: engine.Range{Limit: 10}}, engine.ID{})
 			n.Must(err)
-			engine.WaitForParts(n.Engine)
+			n.Engine.Store().Parts().Wait()
 			return strings.Contains(string(page.JSON), `"sub":"42"`)
 		}
 		if shown() {

@@ -96,7 +96,7 @@ func has(all []CategoryName, id string) bool {
 
 // placements has the category of each sorted room.
 var placements = engine.Derived[map[engine.ID]string]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[engine.ID]string, error) {
-	marks.Add(e, places.Subject(e))
+	marks.Add(e, places.Subject())
 	stored, err := places.List(e.Store(), engine.OfServer)
 	placed := make(map[engine.ID]string, len(stored))
 	for _, p := range stored {

@@ -92,7 +92,7 @@ func removeRoomAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out
 type emojiList feature.WholeList[CustomEmoji]
 
 func sharedEmoji(e *engine.Engine, _ *engine.Identity) []engine.Subject {
-	return []engine.Subject{engine.EmojiVersions.Subject(e)}
+	return []engine.Subject{engine.EmojiVersions.Subject()}
 }
 
 func listEmoji(_ context.Context, c *feature.Call, _ feature.None) (emojiList, error) {

@@ -11,7 +11,7 @@ import (
 )
 
 // WaysIn implements feature.WaysIn: an address receives password links.
-func WaysIn(_ *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
+func WaysIn(_ *engine.Engine, from engine.Reader, user engine.ID) ([]feature.WayIn, error) {
 	a, err := Of(from, user)
 	if a.Address == "" {
 		return nil, err

@@ -3,7 +3,6 @@ package erasure
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -43,22 +42,13 @@ type Member struct {
 // expiryFormat is the store format that retention needs. Versions without it cannot erase either.
 const expiryFormat = 2
 
-// store is what the feature needs beyond engine.Store. Package storage describes the methods.
-type store interface {
-	engine.Store
-	Format() int
-	HasErased(order engine.ID) (bool, error)
-	OldestMessages(fn func(room, oldest engine.ID, roomDeleted bool) error) error
-	CountBefore(ctx context.Context, room engine.ID, before engine.Time) (messages, fileBytes int64, err error)
-}
-
 // Service does the feature's background work on one node.
 type Service struct {
 	// Fixed after Start.
 	Config
 	engine  *engine.Engine
 	log     *slog.Logger
-	store   store // nil: the service does not run
+	store   engine.Store // nil: the service does not run
 	self    string
 	clock   *observer
 	changed chan struct{} // progress has changed
@@ -91,16 +81,13 @@ func newService(e *engine.Engine, c Config) *Service {
 }
 
 func startService(e *engine.Engine, config Config) (stop func() error, err error) {
-	if _, ok := e.Store().(store); !ok {
-		return nil, errors.New("the store cannot erase")
-	}
 	return Start(e, config).Close, nil
 }
 
-// Start runs the feature on a node until Close. The engine's store must be that of package storage.
+// Start runs the feature on a node until Close.
 func Start(e *engine.Engine, c Config) *Service {
 	s := newService(e, c)
-	s.store = e.Store().(store)
+	s.store = e.Store()
 	s.load()
 	if c.StartInFormat2 {
 		e.WithFirstAccount(s.startInFormat2)

@@ -85,8 +85,8 @@ func Details(before, after string) map[string]string {
 
 // index has the owners by hash, the latest first.
 var index = engine.Derived[map[string][]owner]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[string][]owner, error) {
-	marks.Add(e, reservations.Subject(e))
-	marks.Add(e, owners.Subject(e))
+	marks.Add(e, reservations.Subject())
+	marks.Add(e, owners.Subject())
 	reserved, err1 := reservations.List(e.Store(), engine.OfServer)
 	all, err2 := owners.List(e.Store(), engine.OfServer)
 	all = append(all, reserved...)

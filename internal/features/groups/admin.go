@@ -71,7 +71,7 @@ func set(ctx context.Context, c *feature.Call, in GroupChange) (_ Group, err err
 	added, err1 := find(e, "add", in.Add)
 	removed, err2 := find(e, "remove", in.Remove)
 	claim, err3 := parseClaim(in.Claim)
-	if err := cmp.Or(checkName(name), err1, err2, err3, e.Requires("RecordReader")); err != nil {
+	if err := cmp.Or(checkName(name), err1, err2, err3); err != nil {
 		return Group{}, err
 	}
 	former := isFormerName(e, name)

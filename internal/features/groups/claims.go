@@ -34,7 +34,7 @@ type follower struct {
 
 // followers leaves a sign-on one read for each of them.
 var followers = engine.Derived[[]follower]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (list []follower, err error) {
-	for _, s := range []engine.Subject{records.Subject(e), generations.Subject(e), claims.Subject(e)} {
+	for _, s := range []engine.Subject{records.Subject(), generations.Subject(), claims.Subject()} {
 		marks.Add(e, s)
 	}
 	all, err := claims.List(e.Store(), engine.OfServer)

@@ -12,7 +12,7 @@ import (
 
 // groupsByRoom caches the attached groups of all rooms, in order of name.
 var groupsByRoom = engine.Derived[map[engine.ID][]group]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[engine.ID][]group, error) {
-	for _, s := range []engine.Subject{records.Subject(e), generations.Subject(e), attachments.Subject(e)} {
+	for _, s := range []engine.Subject{records.Subject(), generations.Subject(), attachments.Subject()} {
 		marks.Add(e, s)
 	}
 	all, err := catalog.Get(e, engine.ID{})
@@ -40,7 +40,7 @@ func Granting(e *engine.Engine, who *engine.Identity, room engine.ID, users []en
 		page.Write(users[i][:])
 	}
 	names, err := engine.Part(e, page.Sum(slices.Concat([]byte("granting"), room[:])), nil, func(marks *engine.Marks) (*[]string, int, error) {
-		for _, s := range append(subjects(e), attachments.Subject(e), seats.Subject(e)) {
+		for _, s := range append(subjects(e), attachments.Subject(), seats.Subject()) {
 			marks.Add(e, s)
 		}
 		const stringSize = 16

@@ -23,7 +23,7 @@ type Group struct {
 func (g *Group) Fields(string) []string { return []string{"id", g.ID.String(), "name", g.Name} }
 
 // view lists at most n people. It costs the same for all large groups.
-func (g *group) view(store engine.FullStore, n int) (Group, error) {
+func (g *group) view(store engine.Store, n int) (Group, error) {
 	ids, whole, err1 := g.people(store, 2*maxListed)
 	ids, err2 := withoutDeleted(store, ids)
 	return Group{g.ID, g.Name, ids[:min(len(ids), n)], !whole || len(ids) > n}, cmp.Or(err1, err2)
@@ -35,7 +35,7 @@ const maxInList = 100 * maxListed // people of all groups in a GroupList
 type GroupList feature.WholeList[Group]
 
 func shared(e *engine.Engine, who *engine.Identity) []engine.Subject {
-	if e.Restricted(who) || !engine.HasOwnStore(e) {
+	if e.Restricted(who) {
 		return nil
 	}
 	return subjects(e)
@@ -73,7 +73,7 @@ type GroupNameList feature.WholeList[GroupName]
 
 // sharedNames leaves out the members' records: each sign-on may change them, and all groups would be counted again.
 func sharedNames(e *engine.Engine, who *engine.Identity) []engine.Subject {
-	return slices.DeleteFunc(shared(e, who), func(s engine.Subject) bool { return s == members.Subject(e) })
+	return slices.DeleteFunc(shared(e, who), func(s engine.Subject) bool { return s == members.Subject() })
 }
 
 func listNames(_ context.Context, c *feature.Call, _ feature.None) (GroupNameList, error) {

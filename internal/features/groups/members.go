@@ -114,7 +114,7 @@ func (g *group) remove(b *engine.Batch, user engine.ID) error {
 }
 
 // scan calls fn for the server's records whose keys have a prefix, until it returns false.
-func scan(store engine.FullStore, typ, prefix string, fn func(engine.RecordSet) bool) error {
+func scan(store engine.Store, typ, prefix string, fn func(engine.RecordSet) bool) error {
 	for after, n := prefix, 2; ; n = min(4*n, 128) {
 		page, err := store.RecordsAfter(engine.ID{}, typ, after, n)
 		for _, r := range page {
@@ -129,7 +129,7 @@ func scan(store engine.FullStore, typ, prefix string, fn func(engine.RecordSet) 
 }
 
 // people returns a group's people in order of ID, with deleted accounts. It reads at most limit records.
-func (g *group) people(store engine.FullStore, limit int) (ids []engine.ID, whole bool, err error) {
+func (g *group) people(store engine.Store, limit int) (ids []engine.ID, whole bool, err error) {
 	listed, whole := slices.Clone(g.Listed), true
 	err = scan(store, members.Name, g.key+"/", func(r engine.RecordSet) bool {
 		user := idAt(r.Key, 2)
@@ -150,8 +150,8 @@ func sorted(ids []engine.ID) []engine.ID {
 
 // catalog caches all groups, in order of name.
 var catalog = engine.Derived[[]group]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) ([]group, error) {
-	marks.Add(e, records.Subject(e))
-	marks.Add(e, generations.Subject(e))
+	marks.Add(e, records.Subject())
+	marks.Add(e, generations.Subject())
 	return loadAll(e.Store())
 }}
 
@@ -191,10 +191,10 @@ var sizes = engine.Derived[int]{Build: func(e *engine.Engine, id engine.ID, mark
 }}
 
 func subjects(e *engine.Engine) []engine.Subject {
-	return []engine.Subject{records.Subject(e), members.Subject(e), generations.Subject(e), engine.AboutDeletedAccounts}
+	return []engine.Subject{records.Subject(), members.Subject(), generations.Subject(), engine.AboutDeletedAccounts}
 }
 
-func withoutDeleted(from engine.State, users []engine.ID) ([]engine.ID, error) {
+func withoutDeleted(from engine.Reader, users []engine.ID) ([]engine.ID, error) {
 	return engine.Each(users, func(id engine.ID) (engine.ID, error) {
 		s, err := from.Standing(id)
 		if s.Deleted {

@@ -43,7 +43,7 @@ func mentioned(e *engine.Engine, author *engine.Identity, room engine.ID, names 
 
 // appendPresent appends those people who are in a room. It reads the shorter of the two lists, and stops when
 // there are more than a message may mention.
-func appendPresent(users []engine.ID, store engine.FullStore, room engine.ID, people []engine.ID) ([]engine.ID, error) {
+func appendPresent(users []engine.ID, store engine.Store, room engine.ID, people []engine.ID) ([]engine.ID, error) {
 	named := sorted(slices.Clone(users))
 	r, err := store.Room(room)
 	for after := (engine.ID{}); err == nil && r.Members < len(people); {
@@ -69,7 +69,7 @@ func appendPresent(users []engine.ID, store engine.FullStore, room engine.ID, pe
 
 // idsByName spares each mention a read.
 var idsByName = engine.Derived[map[string]engine.ID]{Build: func(e *engine.Engine, _ engine.ID, marks *engine.Marks) (map[string]engine.ID, error) {
-	marks.Add(e, records.Subject(e))
+	marks.Add(e, records.Subject())
 	all, err := records.List(e.Store(), engine.OfServer)
 	ids := map[string]engine.ID{}
 	for _, r := range all {

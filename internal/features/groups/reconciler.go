@@ -106,7 +106,7 @@ func Reconcile(ctx context.Context, e *engine.Engine) error {
 }
 
 // roomsWith returns the rooms with which the keys of a type begin.
-func roomsWith(store engine.FullStore, typ string) (rooms []engine.ID, err error) {
+func roomsWith(store engine.Store, typ string) (rooms []engine.ID, err error) {
 	for after := ""; ; {
 		next, err := store.RecordsAfter(engine.ID{}, typ, after, 1)
 		if err != nil || len(next) == 0 {

@@ -18,7 +18,7 @@ type Saved struct {
 func IsRoomRecord(typ string) bool { return typ == attachments.Name || typ == seats.Name }
 
 // SavedIn reads the store of a backup.
-func SavedIn(backup engine.FullStore, room engine.ID) (s Saved, _ error) {
+func SavedIn(backup engine.Store, room engine.ID) (s Saved, _ error) {
 	bans, err1 := engine.RoomBans.List(backup, engine.OfRoom(room))
 	for _, ban := range bans {
 		s.Banned = append(s.Banned, idAt(ban.Key, 0))

@@ -29,7 +29,7 @@ var (
 func (g *group) attachmentKey(room engine.ID) string { return room.String() + "/" + g.key }
 
 // attachedRooms returns the rooms of all groups, by group.key.
-func attachedRooms(store engine.FullStore) (map[string][]engine.ID, error) {
+func attachedRooms(store engine.Store) (map[string][]engine.ID, error) {
 	rooms := map[string][]engine.ID{}
 	return rooms, scan(store, attachments.Name, "", func(r engine.RecordSet) bool {
 		_, key, _ := strings.Cut(r.Key, "/")
@@ -40,14 +40,14 @@ func attachedRooms(store engine.FullStore) (map[string][]engine.ID, error) {
 
 // grants says whom groups admit to one room.
 type grants struct {
-	from   engine.State
+	from   engine.Reader
 	room   engine.ID
 	groups []group
 }
 
 // grantsOf reads from a store or its batch. It misses attachments of that batch, whose request reconciles
 // the room afterwards.
-func grantsOf(store engine.FullStore, from engine.State, room engine.ID) (grants, error) {
+func grantsOf(store engine.Store, from engine.Reader, room engine.ID) (grants, error) {
 	gr := grants{from: from, room: room}
 	var failed error
 	err := scan(store, attachments.Name, room.String()+"/", func(r engine.RecordSet) bool {
@@ -62,7 +62,7 @@ func grantsOf(store engine.FullStore, from engine.State, room engine.ID) (grants
 }
 
 // eligible reports whether groups grant rooms to an account.
-func eligible(from engine.State, user engine.ID) (bool, error) {
+func eligible(from engine.Reader, user engine.ID) (bool, error) {
 	u, err1 := from.User(user)
 	standing, err2 := from.Standing(user)
 	err := cmp.Or(err1, err2)
@@ -250,7 +250,7 @@ func groupsOf(from engine.Reader, user engine.ID) ([]group, error) {
 }
 
 // Attached reports whether a group adds its members to a room.
-func Attached(store engine.FullStore, room engine.ID) (bool, error) {
+func Attached(store engine.Store, room engine.ID) (bool, error) {
 	gr, err := grantsOf(store, store, room)
 	return len(gr.groups) > 0, err
 }

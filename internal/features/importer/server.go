@@ -21,18 +21,12 @@ import (
 // Store is implemented by package storage.
 type Store interface {
 	engine.Store
-	engine.RoomFinder
 	// MessagesAt lists the messages that a room has from one millisecond, and tells when its next one is.
 	MessagesAt(room engine.ID, at engine.Time) (list []engine.Message, next engine.Time, err error)
-	// UnreadAfter is Unread as if the user had read up to a message.
-	UnreadAfter(room, user, marker engine.ID) (engine.Unread, error)
-	// ExpiredBefore returns the ID below which a room's messages have expired.
-	ExpiredBefore(room engine.ID) (engine.ID, error)
 	// RoleVersion returns the event that has decided a role; zero for a user who was never in the room.
 	RoleVersion(room, user engine.ID) (engine.ID, error)
 	// DeletionVersion returns the event that has deleted a message; zero if there is none.
 	DeletionVersion(room, message engine.ID) (engine.ID, error)
-	EachReaction(ctx context.Context, room, message engine.ID, fn func(of engine.MessageRef, user engine.ID, emoji string)) error
 	// EverReacted and EverSet are also true of what has been removed.
 	EverReacted(room, message, user engine.ID, emoji string) (bool, error)
 	EverSet(owner engine.ID, record *engine.RecordSet) (bool, error)

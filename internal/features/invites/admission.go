@@ -36,7 +36,7 @@ func errInvalid(err error) error {
 // CheckInviter refuses an invite whose creator is no longer an administrator, so that people who
 // lose the role also lose the invites that they made. It accepts an invite whose creator
 // this node does not know yet.
-func CheckInviter(e *engine.Engine, in engine.AccountStates, c engine.Claims) error {
+func CheckInviter(e *engine.Engine, in engine.Reader, c engine.Claims) error {
 	if c.ID.IsZero() || c.Setup {
 		return nil
 	}
@@ -55,7 +55,7 @@ func CheckInviter(e *engine.Engine, in engine.AccountStates, c engine.Claims) er
 
 // CheckUnused refuses an invite that was used as often as it may be or revoked, and the first administrator's
 // once there is an administrator.
-func CheckUnused(s engine.State, c engine.Claims) error {
+func CheckUnused(s engine.Reader, c engine.Claims) error {
 	if c.ID.IsZero() {
 		return nil
 	}

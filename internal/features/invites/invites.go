@@ -94,7 +94,7 @@ func (n *NewInvite) check() error {
 
 // inviteSpent reports whether as many people as may use an invite have done so. Nodes without
 // contact may each let the last ones in.
-func inviteSpent(s engine.State, c engine.Claims) (bool, error) {
+func inviteSpent(s engine.Reader, c engine.Claims) (bool, error) {
 	used, err := s.InviteUsed(c.ID)
 	if err != nil || c.Uses < 2 {
 		return used, err
@@ -148,7 +148,7 @@ func isOpen(e *engine.Engine, i engine.Invitation) bool {
 }
 
 // waysIn lists the open invitations that a user has made, among those that List returns.
-func waysIn(e *engine.Engine, _ feature.AccountReader, user engine.ID) (ways []feature.WayIn, _ error) {
+func waysIn(e *engine.Engine, _ engine.Reader, user engine.ID) (ways []feature.WayIn, _ error) {
 	list, err := e.Store().Invitations(invitationsListed)
 	for _, i := range list {
 		if i.By == user && isOpen(e, i) {

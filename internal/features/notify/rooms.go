@@ -96,9 +96,6 @@ const recordsPage = 32
 // list returns at least the records of a user's present rooms. Those that they have left keep theirs, and may be many.
 func (f roomField[T]) list(e *engine.Engine, user engine.ID) (list []engine.Record[T], err error) {
 	s := e.Store()
-	if e.Requires("RecordPager") != nil {
-		return f.records.List(s, ofUser(user))
-	}
 	for after := ""; ; {
 		page, err := s.RecordsAfter(user, f.records.Name, after, recordsPage)
 		for i := 0; err == nil && i < len(page); i++ {

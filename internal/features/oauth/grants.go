@@ -62,7 +62,7 @@ func (l *OAuthGrantList) Rows() [][]string {
 }
 
 // grantsOf returns the grants that have not ended, newest first.
-func grantsOf(e *engine.Engine, from feature.AccountReader, user engine.ID) (list []OAuthGrant, _ error) {
+func grantsOf(e *engine.Engine, from engine.Reader, user engine.ID) (list []OAuthGrant, _ error) {
 	records, err := grants.List(from, engine.OfUser(user))
 	if err != nil || len(records) == 0 {
 		return nil, err
@@ -95,7 +95,7 @@ func pruneGrants(e *engine.Engine, b *engine.Batch, user engine.ID) error {
 	return err
 }
 
-func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) (ways []feature.WayIn, _ error) {
+func waysIn(e *engine.Engine, from engine.Reader, user engine.ID) (ways []feature.WayIn, _ error) {
 	list, err := grantsOf(e, from, user)
 	for _, g := range list {
 		ways = append(ways, feature.WayIn{

@@ -17,9 +17,6 @@ const maxBlocks = 1000
 // caller's counts, activity, inbox or notifications, and their reactions are left out. Nobody can add
 // the caller to a blocked room. A target need not exist: that would tell which private rooms do.
 func Block(ctx context.Context, e *engine.Engine, who *engine.Identity, target engine.ID, block bool) (engine.Receipt, error) {
-	if err := e.Requires("Blocklist"); err != nil {
-		return engine.Receipt{}, err
-	}
 	if target == who.User || target.IsZero() {
 		return engine.Receipt{}, engine.InvalidField("id", "malformed", "specify another user, or a room")
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
-	"github.com/klatch-chat/klatch/storage"
 )
 
 // The table in docs/reference/permissions.md tests who may vote and close, and the observer what blockers see.
@@ -111,16 +110,6 @@ func TestVotesAreExportedUntilThePollIsDeleted(t *testing.T) {
 		_, err := ann.Engine.Delete(t.Context(), ann.Who, ann.Room, ann.Message)
 		must(t, engine.IgnoreNotFound(err))
 	}
-}
-
-// The store of another program may be unable to list the records of one message.
-func TestResultsFromAnotherStore(t *testing.T) {
-	n := enginetest.New(t, "", storage.Options{})
-	n.Start(engine.Config{Store: struct{ engine.FullStore }{n.Storage}})
-	ann, _ := addPoll(t, n, "single")
-	wantResults(t, ann, "0 voted, green 0, black 0")
-	must(t, cast(t, ann, 1))
-	wantResults(t, ann, "1 voted, green 0, black 1*")
 }
 
 func FuzzBallot(f *testing.F) {

@@ -36,10 +36,7 @@ func checkIdentity(issuer, subject string) error {
 
 // accountOf returns the account that an identity opens, also by a former issuer. If there is none, user
 // is the ID to create it with. A deleted account counts only if there is no other: it keeps its person out.
-func accountOf(in interface {
-	engine.Reader
-	engine.AccountStates
-}, issuer, subject string) (user engine.ID, exists bool, err error) {
+func accountOf(in engine.Reader, issuer, subject string) (user engine.ID, exists bool, err error) {
 	issuers, err := issuerAndFormer(in, issuer)
 	if err != nil {
 		return user, false, err
@@ -273,7 +270,7 @@ func UnlinkAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, 
 
 // waysIn lists the linked identity. One that has created the account, or is its namedIdentity, is its owner's:
 // without the link, they would get a second account.
-func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
+func waysIn(e *engine.Engine, from engine.Reader, user engine.ID) ([]feature.WayIn, error) {
 	l, _, err := accounts.ProviderLinks.GetOf(from, user, "")
 	if l.Issuer == "" {
 		return nil, err

@@ -159,11 +159,11 @@ func announceStanding(b *engine.Batch, user engine.ID) error {
 }
 
 // unsuspended shows accounts as a sign-on leaves them.
-type unsuspended struct{ engine.AccountStates }
+type unsuspended struct{ engine.Reader }
 
-// Standing implements engine.AccountStates.
+// Standing implements engine.Reader.
 func (u unsuspended) Standing(user engine.ID) (engine.Standing, error) {
-	st, err := u.AccountStates.Standing(user)
+	st, err := u.Reader.Standing(user)
 	if st.Suspended {
 		st = engine.Standing{}
 	}

@@ -39,7 +39,7 @@ func Declare(e *engine.Engine, features ...feature.Feature) {
 	engine.Slot[[]feature.WaysIn](e).Store(&all)
 }
 
-func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) (all []feature.WayIn, _ error) {
+func waysIn(e *engine.Engine, from engine.Reader, user engine.ID) (all []feature.WayIn, _ error) {
 	for _, declared := range *engine.Slot[[]feature.WaysIn](e).Load() {
 		ways, err := declared(e, from, user)
 		if err != nil {

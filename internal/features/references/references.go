@@ -40,18 +40,9 @@ func newFound(t *lifecycle.Type, owner engine.ID, r *engine.RecordSet) Found {
 	return Found{t, o, r.Key, r.Value, r.Type}
 }
 
-// scanner is the store of package storage. In any other, records end only with their owners.
-type scanner interface {
-	EachRecord(ctx context.Context, owner engine.ID, keyPrefix string, wanted func(typ string) bool, fn func(owner engine.ID, r *engine.RecordSet) error) error
-}
-
 // find returns the matching records of some types. They belong to one room or user, or to anybody if that is zero.
 func find(ctx context.Context, e *engine.Engine, owner engine.ID, keyPrefix string, types lifecycle.Catalog, match func(*Found) (bool, error)) (list []Found, err error) {
-	store, ok := e.Config().Store.(scanner)
-	if !ok {
-		return nil, nil
-	}
-	err = store.EachRecord(ctx, owner, keyPrefix, func(name string) bool { return types.Find(name) != nil }, func(owner engine.ID, r *engine.RecordSet) error {
+	err = e.Store().EachRecord(ctx, owner, keyPrefix, func(name string) bool { return types.Find(name) != nil }, func(owner engine.ID, r *engine.RecordSet) error {
 		f := newFound(types.Find(r.Type), owner, r)
 		matches, err := match(&f)
 		if matches {

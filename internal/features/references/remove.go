@@ -57,7 +57,7 @@ func RemoveDangling(ctx context.Context, e *engine.Engine) error {
 }
 
 // dangles reports whether something that the record ends with is gone, and returns its room if it has one.
-func (f *Found) dangles(store engine.FullStore) (engine.ID, bool, error) {
+func (f *Found) dangles(store engine.Store) (engine.ID, bool, error) {
 	refs, room := f.Type.References(f.Key, f.Value), f.Owner.Room
 	for _, r := range refs {
 		if id, err := engine.ParseID(r.ID); err == nil && r.Kind&lifecycle.Room != 0 {
@@ -73,7 +73,7 @@ func (f *Found) dangles(store engine.FullStore) (engine.ID, bool, error) {
 	return room, false, nil
 }
 
-func deleted(store engine.FullStore, room engine.ID, r lifecycle.Reference) (bool, error) {
+func deleted(store engine.Store, room engine.ID, r lifecycle.Reference) (bool, error) {
 	id, _ := engine.ParseID(r.ID)
 	switch {
 	case id.IsZero(): // also for a part of a key that is not an ID

@@ -98,7 +98,7 @@ func fromBrowser(c *feature.Call) (bool, error) {
 	return strings.HasPrefix(entry.Agent, "Mozilla/"), err
 }
 
-func signInOf(from engine.Secrets, who *engine.Identity) (entry engine.SignIn, found bool, err error) {
+func signInOf(from engine.Reader, who *engine.Identity) (entry engine.SignIn, found bool, err error) {
 	list, err := from.SignIns(who.User)
 	if err != nil {
 		return engine.SignIn{}, false, err

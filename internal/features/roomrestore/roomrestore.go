@@ -41,7 +41,7 @@ type Saved struct {
 }
 
 // SavedIn reads the store of a backup.
-func SavedIn(backup engine.FullStore, room engine.ID) (Saved, error) {
+func SavedIn(backup engine.Store, room engine.ID) (Saved, error) {
 	r, err1 := backup.Room(room)
 	members, err2 := backup.Members(room, engine.ID{}, r.Members+1)
 	attached, err3 := groups.SavedIn(backup, room)

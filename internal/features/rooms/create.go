@@ -143,7 +143,7 @@ const namesTried = 20
 
 // freeNameFor returns a free name for a title. If the name belongs to a room of another title, it
 // gets a number. It returns a conflict if the user sees a room with the same title.
-func freeNameFor(r engine.State, user engine.ID, title string, room engine.ID) (string, error) {
+func freeNameFor(r engine.Reader, user engine.ID, title string, room engine.ID) (string, error) {
 	first := engine.NameFor(title)
 	name := first
 	for n := 2; ; n++ {

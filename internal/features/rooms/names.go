@@ -9,7 +9,7 @@ var errRoomNameTaken = &engine.Error{Code: engine.CodeConflict, Message: "a room
 const maxNamesakes = 100
 
 // roomNameFree returns a conflict if a user may not give a name to a room.
-func roomNameFree(r engine.State, user engine.ID, name string, but engine.ID) error {
+func roomNameFree(r engine.Reader, user engine.ID, name string, but engine.ID) error {
 	taken, err := roomWithName(r, user, name, but)
 	if err == nil && taken != nil {
 		err = errRoomNameTaken
@@ -20,7 +20,7 @@ func roomNameFree(r engine.State, user engine.ID, name string, but engine.ID) er
 // roomWithName returns another room because of which a user may not give a name to a room; nil if
 // there is none. Private rooms that the user is not in take no name, because the refusal would
 // reveal them.
-func roomWithName(r engine.State, user engine.ID, name string, but engine.ID) (*engine.Room, error) {
+func roomWithName(r engine.Reader, user engine.ID, name string, but engine.ID) (*engine.Room, error) {
 	rooms, err := r.RoomsNamed(name)
 	if err != nil {
 		return nil, err

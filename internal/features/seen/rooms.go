@@ -92,7 +92,7 @@ func recountedRooms(e *engine.Engine, who *engine.Identity, states []SeenState) 
 
 // roomCounter counts the messages of a room's timeline that lie between two IDs and in no range.
 type roomCounter struct {
-	store          engine.FullStore
+	store          engine.Store
 	room, user     engine.ID
 	after, through engine.ID
 	seen           ranges // in order

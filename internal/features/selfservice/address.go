@@ -134,7 +134,7 @@ func personalData(_ context.Context, e *engine.Engine, user engine.ID) (any, err
 }
 
 // waysIn lists the address that waits for its confirmation.
-func waysIn(e *engine.Engine, from feature.AccountReader, user engine.ID) ([]feature.WayIn, error) {
+func waysIn(e *engine.Engine, from engine.Reader, user engine.ID) ([]feature.WayIn, error) {
 	p, _, err := pending.GetOf(from, user, "")
 	if !e.Now().Before(p.Expires.Std()) {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 )
 
 // waysIn lists the factors. They end together, and the recovery codes count as a part of each.
-func waysIn(_ *engine.Engine, from feature.AccountReader, user engine.ID) (ways []feature.WayIn, _ error) {
+func waysIn(_ *engine.Engine, from engine.Reader, user engine.ID) (ways []feature.WayIn, _ error) {
 	a, err := load(from, user)
 	for _, f := range a.factors {
 		ways = append(ways, feature.WayIn{

@@ -76,7 +76,7 @@ type versionCache struct {
 }
 
 // read returns the stored version of a webhook.
-func (c *versionCache) read(store engine.RecordReader, id engine.ID) (uint64, error) {
+func (c *versionCache) read(store engine.Reader, id engine.ID) (uint64, error) {
 	stored, err := store.Record(engine.ID{}, engine.ID{}, webhooks.Name, id.String())
 	if err != nil {
 		return 0, err
@@ -100,7 +100,7 @@ func (c *versionCache) read(store engine.RecordReader, id engine.ID) (uint64, er
 func consumerName(id engine.ID) string { return "webhook:" + id.String() }
 
 // consumer returns the webhook's consumer, without a handler.
-func (w *webhook) consumer(store engine.FullStore) engine.Consumer {
+func (w *webhook) consumer(store engine.Store) engine.Consumer {
 	c := engine.Consumer{Name: consumerName(w.ID), Ordered: true, Paused: w.Paused}
 	for _, t := range eventTypes {
 		if slices.Contains(w.Events, t.name) {
@@ -128,7 +128,7 @@ func (w *webhook) covers(room engine.Room) bool {
 var errNoRoom = errors.New("the room of the event has not arrived from the node that created it")
 
 // roomOrRemains returns a room, or what the store still knows of a deleted one.
-func roomOrRemains(store engine.FullStore, id engine.ID) (room engine.Room, deleted bool, err error) {
+func roomOrRemains(store engine.Store, id engine.ID) (room engine.Room, deleted bool, err error) {
 	room, err = store.Room(id)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return room, false, err

@@ -1,0 +1,64 @@
+package engine
+
+// MessageRef names a message and its room.
+type MessageRef struct{ Room, Message ID }
+
+// Membership is a room of a user, and their role there.
+type Membership struct {
+	Room ID
+	Role Role
+}
+
+// MaxNameHistory is how many rooms of one name the engine examines. A name with a longer history
+// is ambiguous unless an administrator gave it.
+const MaxNameHistory = 100
+
+// RoomState is what remains known of a room after its deletion.
+type RoomState struct {
+	Name    string // without a suffix
+	Private bool
+	Named   Time // when it got Name
+	Deleted Time // zero while it exists
+}
+
+// Conflict is a name that several users, or several rooms, claim.
+type Conflict struct {
+	Space string `json:"space"` // user or room
+	Name  string `json:"name"`
+	First ID     `json:"first"` // has the name
+	Later []ID   `json:"later"` // are displayed with a suffix
+}
+
+// Range selects a page of messages. Set at most one of Before, After and Around; with none
+// it is the newest page.
+type Range struct {
+	Before ID
+	After  ID
+	Around ID
+	Limit  int // 1 to 200
+
+	Collapsed bool // in a room's history: without the replies that only their thread shows
+}
+
+// Page is a page of messages, oldest first.
+type Page struct {
+	Items []Message `json:"items"`
+	Prev  *ID       `json:"prev"` // pass it as before; nil at the beginning
+	Next  *ID       `json:"next"` // pass it as after; nil at the end
+}
+
+// NewestPage is the newest page of a room, in the JSON form of Page.
+type NewestPage struct {
+	JSON []byte // the whole Page, as encoding/json writes it without escaping HTML; shared, so never change it
+	Prev *ID    // Page.Prev
+
+	Authors []ID // of its messages, each once
+
+	// Shared reports that the bytes are the same for every reader except those in Except,
+	// who see their own reactions to its messages, and those who block one of them.
+	Shared bool
+	Except []ID // in order; nil if not Shared
+
+	outlines []*Outline
+	cached   bool
+}
