@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -221,8 +222,9 @@ func TestProviderErrors(t *testing.T) {
 			}
 			u, err = provider.Finish(t.Context(), callback, secret, back.Query())
 		}
+		person := oidc.User{Issuer: issuer, Subject: "id2", Username: "test-user2", Name: "Test User2", VerifiedEmail: "test-user2@zitadel.ch", Claims: oidc.Results{}}
 		switch {
-		case want == "" && (err != nil || u != oidc.User{Issuer: issuer, Subject: "id2", Username: "test-user2", Name: "Test User2", VerifiedEmail: "test-user2@zitadel.ch"}):
+		case want == "" && (err != nil || !reflect.DeepEqual(u, person)):
 			t.Errorf("signed in as %+v, %v", u, err)
 		case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
 			t.Errorf("%v, want %q", err, want)

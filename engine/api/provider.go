@@ -26,15 +26,13 @@ type IdentityProvider interface {
 	// Start returns the provider's address for the browser, and a secret for Finish, which the
 	// browser keeps. callback is the address to which the provider sends the browser back.
 	Start(ctx context.Context, callback string) (address, secret string, err error)
+	// StartAfresh is Start, but the provider asks who the person is even if it knows the browser.
+	StartAfresh(ctx context.Context, callback string) (address, secret string, err error)
 	// Finish returns who has signed in. query is that of the request to callback. Errors say what
 	// to mend, and only the log has them.
 	Finish(ctx context.Context, callback, secret string, query url.Values) (providers.ProvidedUser, error)
-}
-
-// FreshStarter is an optional interface of IdentityProvider.
-type FreshStarter interface {
-	// StartAfresh is Start, but the provider asks who the person is even if it knows the browser.
-	StartAfresh(ctx context.Context, callback string) (address, secret string, err error)
+	// VerifyLogout validates a token of OpenID Connect Back-Channel Logout 1.0. Only the log has its errors.
+	VerifyLogout(ctx context.Context, token string) (providers.ProvidedLogout, error)
 }
 
 // The paths of signing in at the identity provider. Browsers open the last two as pages, so they
@@ -56,9 +54,7 @@ func (s *server) mountProvider() {
 		s.mux.HandleFunc("GET "+providerStart, s.startAtProvider)
 		s.mux.HandleFunc("GET "+providerEnd, s.endAtProvider)
 		s.mux.HandleFunc("POST "+providerStart, s.startAtProvider)
-	}
-	if v, ok := s.Provider.(LogoutVerifier); ok {
-		s.mux.HandleFunc("POST "+providerLogout, func(w http.ResponseWriter, r *http.Request) { s.logoutByProvider(w, r, v) })
+		s.mux.HandleFunc("POST "+providerLogout, s.logoutByProvider)
 	}
 }
 
@@ -77,7 +73,7 @@ func (s *server) describeProvider(w http.ResponseWriter, r *http.Request) {
 // providerRequest is what the page sends to providerStart. It is a body, because addresses are logged.
 type providerRequest struct {
 	Invite string `json:"invite"`
-	Ticket string `json:"ticket"` // of engine.ProviderLinkTicket: link the session's account, and do not sign in
+	Ticket string `json:"ticket"` // of providers.ProviderLinkTicket: link the session's account, and do not sign in
 	Afresh bool   `json:"afresh"` // let the person choose another account at the provider
 	Target string `json:"target"` // the page's fragment, to which the person returns
 }
@@ -109,8 +105,8 @@ func (s *server) startAtProvider(w http.ResponseWriter, r *http.Request) {
 	}
 	start := s.Provider.Start
 	// Whoever used this browser last may still be signed in at the provider, and must not be linked.
-	if p, ok := s.Provider.(FreshStarter); ok && (asked.Afresh || asked.Ticket != "") {
-		start = p.StartAfresh
+	if asked.Afresh || asked.Ticket != "" {
+		start = s.Provider.StartAfresh
 	}
 	base := s.cookiePath(r)
 	address, secret, err := start(r.Context(), callbackOf(r, base))

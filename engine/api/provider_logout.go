@@ -8,12 +8,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
-// LogoutVerifier is an optional interface of IdentityProvider, for OpenID Connect Back-Channel Logout 1.0.
-type LogoutVerifier interface {
-	// VerifyLogout validates a logout token. Only the log has its errors.
-	VerifyLogout(ctx context.Context, token string) (providers.ProvidedLogout, error)
-}
-
 const (
 	providerLogout = "/signin/backchannel-logout"
 
@@ -22,7 +16,7 @@ const (
 
 // logoutByProvider responds to the provider's request (sections 2.5 and 2.8). Only invalid requests count
 // against the rate limit, because a provider may end thousands of sessions at once.
-func (s *server) logoutByProvider(w http.ResponseWriter, r *http.Request, verifier LogoutVerifier) {
+func (s *server) logoutByProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerLogout
 	w.Header().Set("Cache-Control", "no-store")
 	if s.refused(w, r) {
@@ -32,7 +26,7 @@ func (s *server) logoutByProvider(w http.ResponseWriter, r *http.Request, verifi
 	var logout providers.ProvidedLogout
 	err := r.ParseForm()
 	if err == nil {
-		logout, err = verifier.VerifyLogout(r.Context(), r.PostForm.Get("logout_token"))
+		logout, err = s.Provider.VerifyLogout(r.Context(), r.PostForm.Get("logout_token"))
 	}
 	if err != nil {
 		if limited := s.limits().strangers.take(w.Header(), ratelimit.ClientNetwork(infoOf(r).client)); limited != nil {

@@ -22,6 +22,14 @@ func (somebody) Start(_ context.Context, callback string) (string, string, error
 	return "https://id.example/?" + url.Values{"to": {callback}}.Encode(), "a secret; with = and &", nil
 }
 
+func (s somebody) StartAfresh(ctx context.Context, callback string) (string, string, error) {
+	return s.Start(ctx, callback)
+}
+
+func (somebody) VerifyLogout(context.Context, string) (providers.ProvidedLogout, error) {
+	return providers.ProvidedLogout{}, errors.New("refused")
+}
+
 func (somebody) Finish(_ context.Context, callback, secret string, q url.Values) (providers.ProvidedUser, error) {
 	if secret != "a secret; with = and &" || callback != q.Get("callback") {
 		return providers.ProvidedUser{}, errors.New("refused")

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -18,17 +17,12 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/providers"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
-var (
-	_ api.IdentityProvider = (*identityProvider)(nil)
-	_ api.FreshStarter     = (*identityProvider)(nil)
-	_ api.LogoutVerifier   = (*identityProvider)(nil)
-)
+var _ api.IdentityProvider = (*identityProvider)(nil)
 
 // identityProvider lets people sign in at an OpenID Connect provider.
 type identityProvider struct {
@@ -51,28 +45,31 @@ func (n *node) openProvider(e *engine.Engine, c config.OIDC, rules config.OIDCRu
 	if rules.Only {
 		accounts.RequireProvider(e)
 	}
-	p := newIdentityProvider(c, rules, n.proxy, log)
+	p := newIdentityProvider(oidcConfig(c, rules, n.proxy, log), c.Name, rules)
 	p.engine = e
 	n.close = append(n.close, p.Close)
 	return p
 }
 
-// newIdentityProvider returns a provider without an engine.
-func newIdentityProvider(c config.OIDC, rules config.OIDCRules, proxy outbound.Proxy, log *slog.Logger) *identityProvider {
-	p := oidc.New(oidc.Config{
+func oidcConfig(c config.OIDC, rules config.OIDCRules, proxy outbound.Proxy, log *slog.Logger) oidc.Config {
+	return oidc.Config{
 		Issuer: c.Issuer, ClientID: c.ClientID, ClientSecret: c.ClientSecret, UsernameClaim: c.UsernameClaim,
 		Now: config.Clock, Logger: log, Scopes: rules.Scopes, Offline: rules.RefreshEvery > 0,
 		ConfigureTransport: proxy.Configure,
 		Rules:              oidc.Rules{Domains: rules.Domains, Claims: oidcClaims(rules.Claims), Admins: oidcClaims(rules.Admins)},
-	})
-	return &identityProvider{Provider: p, name: c.Name, rules: rules}
+	}
+}
+
+// newIdentityProvider returns a provider without an engine.
+func newIdentityProvider(c oidc.Config, name string, rules config.OIDCRules) *identityProvider {
+	return &identityProvider{Provider: oidc.New(c), name: name, rules: rules}
 }
 
 // claimRules names the claims that the settings ask about.
 func claimRules(settings config.OIDCRules) providers.Rules {
 	rules := providers.Rules{Admins: claimKeys(settings.Admins)}
 	if len(settings.Domains) > 0 {
-		rules.Admission = append(rules.Admission, []string{claimcheck.Domain})
+		rules.Admission = append(rules.Admission, []string{oidc.Domain})
 	}
 	if len(settings.Claims) > 0 {
 		rules.Admission = append(rules.Admission, claimKeys(settings.Claims))
@@ -99,21 +96,23 @@ func (p *identityProvider) Name() string { return p.name }
 
 // Finish implements api.IdentityProvider.
 func (p *identityProvider) Finish(ctx context.Context, callback, secret string, query url.Values) (providers.ProvidedUser, error) {
-	return p.ask(ctx, func(ctx context.Context) (oidc.User, error) { return p.Provider.Finish(ctx, callback, secret, query) })
+	return p.ask(func(checks []string) (oidc.User, error) {
+		return p.Provider.Finish(ctx, callback, secret, query, checks...)
+	})
 }
 
 // refresh implements providers.Refresher.Ask.
 func (p *identityProvider) refresh(ctx context.Context, subject, token string) (providers.ProvidedUser, error) {
-	user, err := p.ask(ctx, func(ctx context.Context) (oidc.User, error) { return p.Refresh(ctx, subject, token) })
+	user, err := p.ask(func(checks []string) (oidc.User, error) { return p.Refresh(ctx, subject, token, checks...) })
 	return user, refreshError(err)
 }
 
 // refreshError converts an error of package oidc for package providers.
 func refreshError(err error) error {
-	if errors.Is(err, claimcheck.ErrUndecided) { // the results of the claims say so
+	if errors.Is(err, oidc.ErrUndecided) { // the results of the claims say so
 		return nil
 	}
-	if errors.Is(err, claimcheck.ErrLost) {
+	if errors.Is(err, oidc.ErrLost) {
 		return fmt.Errorf("%w: %w", providers.ErrLost, err)
 	}
 	refusal, ok := errors.AsType[*oauth2.RetrieveError](err)
@@ -130,12 +129,12 @@ func refreshError(err error) error {
 }
 
 // ask converts the person whom a request returns, with the claims that groups follow.
-func (p *identityProvider) ask(ctx context.Context, request func(context.Context) (oidc.User, error)) (providers.ProvidedUser, error) {
+func (p *identityProvider) ask(request func(checks []string) (oidc.User, error)) (providers.ProvidedUser, error) {
 	followed, err := groups.Claims(p.engine)
 	if err != nil {
 		return providers.ProvidedUser{}, err
 	}
-	user, err := p.convert(ctx, followed, request)
+	user, err := p.convert(followed, request)
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok && (refusal.ErrorCode == "invalid_client" || refusal.ErrorCode == "unauthorized_client") {
 		p.credentials.Note(p.engine.Now(), errors.New("the provider does not accept the client's ID and secret"))
 	} else if err == nil {
@@ -145,24 +144,21 @@ func (p *identityProvider) ask(ctx context.Context, request func(context.Context
 }
 
 // convert makes a request that checks the claims of the settings, and some more.
-func (p *identityProvider) convert(ctx context.Context, more claimcheck.Results, request func(context.Context) (oidc.User, error)) (providers.ProvidedUser, error) {
-	rules, claims := claimRules(p.rules), claimcheck.Results{}
-	maps.Copy(claims, more)
-	for _, key := range append(slices.Concat(rules.Admission...), rules.Admins...) {
-		claims[key] = claimcheck.Unknown
-	}
-	u, err := request(claimcheck.With(ctx, claims))
+func (p *identityProvider) convert(more []string, request func(checks []string) (oidc.User, error)) (providers.ProvidedUser, error) {
+	rules := claimRules(p.rules)
+	checks := slices.Concat(more, slices.Concat(rules.Admission...), rules.Admins)
+	u, err := request(checks)
 	user := providers.ProvidedUser{
 		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name, VerifiedEmail: u.VerifiedEmail,
 		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly, UncheckedEmail: u.UncheckedEmail,
+		Claims: u.Claims, Rules: &rules, RefreshToken: u.RefreshToken,
 	}
 	if u.Admin {
 		user.Role = providers.ProvidedAdmin
 	} else if len(p.rules.Admins) > 0 && !u.RoleUnknown {
 		user.Role = providers.ProvidedMember
 	}
-	user = providers.WithRules(providers.WithClaims(user, claims), rules)
-	return providers.WithRefreshToken(user, u.RefreshToken), err
+	return user, err
 }
 
 // VerifyLogout implements api.LogoutVerifier.

@@ -146,7 +146,7 @@ func newProvidedStaff(t *testing.T, size int, change ...func(*config.OIDCRules))
 	for _, apply := range change {
 		apply(&c.OIDCRules)
 	}
-	client := newIdentityProvider(c.OIDC, c.OIDCRules, proxyOf(c), slog.New(slog.DiscardHandler))
+	client := newIdentityProvider(oidcConfig(c.OIDC, c.OIDCRules, proxyOf(c), slog.New(slog.DiscardHandler)), c.OIDC.Name, c.OIDCRules)
 	client.engine = x.Engine
 	t.Cleanup(func() { client.Close() })
 	x.refresher = providers.Refresher{Issuer: c.OIDC.Issuer, Every: c.OIDCRules.RefreshEvery, Ask: client.refresh}

@@ -15,7 +15,6 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/features/providers"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 	"github.com/klatch-chat/klatch/internal/node/config"
@@ -28,13 +27,11 @@ func TrySignOn(ctx context.Context, c config.Config, in io.Reader, out io.Writer
 	if c.OIDC.Issuer == "" || c.PublicURL == "" {
 		return errors.New("--try-sign-on requires --oidc-issuer, and --public-url for the redirect URI")
 	}
-	t := signOnTrial{
-		identityProvider: newIdentityProvider(c.OIDC, c.OIDCRules, proxyOf(c), slog.New(slog.DiscardHandler)),
-		callback:         c.PublicURL + "/signin/callback",
-		out:              out,
-	}
+	t := &signOnTrial{callback: c.PublicURL + "/signin/callback", out: out}
+	settings := oidcConfig(c.OIDC, c.OIDCRules, proxyOf(c), slog.New(slog.DiscardHandler))
+	settings.Observe = t.showClaims
+	t.identityProvider = newIdentityProvider(settings, c.OIDC.Name, c.OIDCRules)
 	defer t.Close()
-	ctx = claimcheck.WithObserver(ctx, t.showClaims)
 	secret, err := t.begin(ctx)
 	if err != nil {
 		return err
@@ -123,8 +120,8 @@ func (t *signOnTrial) showClaims(source string, claims map[string]any, err error
 func (t *signOnTrial) signOn(ctx context.Context, secret string, query url.Values) (providers.ProvidedUser, error) {
 	t.line("")
 	t.line("Sign-on")
-	person, err := t.convert(ctx, nil, func(ctx context.Context) (oidc.User, error) {
-		return t.Provider.Finish(ctx, t.callback, secret, query)
+	person, err := t.convert(nil, func(checks []string) (oidc.User, error) {
+		return t.Provider.Finish(ctx, t.callback, secret, query, checks...)
 	})
 	if err != nil {
 		return providers.ProvidedUser{}, fmt.Errorf("the sign-on failed: %w", err)
@@ -145,11 +142,11 @@ func (t *signOnTrial) signOn(ctx context.Context, secret string, query url.Value
 	return person, nil
 }
 
-var refreshedClaim = map[claimcheck.Result]string{
-	claimcheck.Has:     "yes",
-	claimcheck.Lacks:   "no",
-	claimcheck.Unknown: "unknown: the claim could not be read",
-	claimcheck.Missing: "unchanged: the claim does not come with a refresh, so only a sign-on checks it",
+var refreshedClaim = map[oidc.Result]string{
+	oidc.Has:     "yes",
+	oidc.Lacks:   "no",
+	oidc.Unknown: "unknown: the claim could not be read",
+	oidc.Missing: "unchanged: the claim does not come with a refresh, so only a sign-on checks it",
 }
 
 func (t *signOnTrial) tryRefresh(ctx context.Context, person providers.ProvidedUser) error {
@@ -164,7 +161,7 @@ func (t *signOnTrial) tryRefresh(ctx context.Context, person providers.ProvidedU
 			"allow this client offline access, or try --oidc-scopes offline_access")
 	}
 	t.line("Refresh")
-	refreshed, err := t.convert(ctx, nil, func(ctx context.Context) (oidc.User, error) { return t.Refresh(ctx, person.Subject, token) })
+	refreshed, err := t.convert(nil, func(checks []string) (oidc.User, error) { return t.Refresh(ctx, person.Subject, token, checks...) })
 	failed := refreshError(err)
 	found, previewErr := providers.Preview(person, refreshed, failed)
 	if previewErr != nil {

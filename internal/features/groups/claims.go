@@ -6,7 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -47,21 +47,24 @@ var followers = engine.Derived[[]follower]{Build: func(e *engine.Engine, _ engin
 	return list, err
 }}
 
-// Claims returns the claims that groups follow, with unknown results.
-func Claims(e *engine.Engine) (claimcheck.Results, error) {
+// Claims returns the claims that groups follow.
+func Claims(e *engine.Engine) ([]string, error) {
 	if e.AppMode() {
 		return nil, nil
 	}
 	all, err := followers.Get(e, engine.ID{})
-	results := make(claimcheck.Results, len(all))
-	for _, f := range all {
-		results[f.claim] = claimcheck.Unknown
+	if err != nil {
+		return nil, err
 	}
-	return results, err
+	var claims []string
+	for _, f := range all {
+		claims = append(claims, f.claim)
+	}
+	return claims, nil
 }
 
 // WouldLeave reports whether Follow would remove a person from a group.
-func WouldLeave(e *engine.Engine, from engine.Reader, user engine.ID, results claimcheck.Results) (bool, error) {
+func WouldLeave(e *engine.Engine, from engine.Reader, user engine.ID, results oidc.Results) (bool, error) {
 	if len(results) == 0 {
 		return false, nil
 	}
@@ -70,7 +73,7 @@ func WouldLeave(e *engine.Engine, from engine.Reader, user engine.ID, results cl
 		return false, err
 	}
 	for _, f := range all {
-		if results[f.claim] != claimcheck.Lacks {
+		if results[f.claim] != oidc.Lacks {
 			continue
 		}
 		if in, err := f.has(from, user); err != nil || in {
@@ -83,14 +86,14 @@ func WouldLeave(e *engine.Engine, from engine.Reader, user engine.ID, results cl
 // Follow updates a person's groups and rooms at a sign-on. A person who is not admitted only leaves.
 //
 // It never writes a group's own record, whose notice goes to everybody.
-func Follow(e *engine.Engine, b *engine.Batch, user engine.ID, results claimcheck.Results, admitted bool) error {
+func Follow(e *engine.Engine, b *engine.Batch, user engine.ID, results oidc.Results, admitted bool) error {
 	all, err := followers.Get(e, engine.ID{})
 	var changed []group
 	for i := 0; err == nil && i < len(all); i++ {
 		var in bool
 		in, err = all[i].has(b.Tx, user)
 		result := results[all[i].claim]
-		joins, leaves := !in && result == claimcheck.Has && admitted, in && result == claimcheck.Lacks
+		joins, leaves := !in && result == oidc.Has && admitted, in && result == oidc.Lacks
 		if err != nil || !joins && !leaves {
 			continue
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/restore/roomcopy"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -116,23 +116,23 @@ func TestBansAndGuests(t *testing.T) {
 func TestSizeLeavesOutDisabledAndSuspended(t *testing.T) {
 	x := newTeam(t)
 	x.set("eng", `"claim":"groups=eng"`)
-	signOn := func(refusal string, result claimcheck.Result) {
-		dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: refusal}
-		_, _, _ = providers.SignInProvided(t.Context(), x.Engine, providers.WithClaims(dan, claimcheck.Results{"groups=eng": result}), "")
+	signOn := func(refusal string, result oidc.Result) {
+		dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: refusal, Claims: oidc.Results{"groups=eng": result}}
+		_, _, _ = providers.SignInProvided(t.Context(), x.Engine, dan, "")
 	}
 	expect := func(size string) {
 		t.Helper()
 		x.Shows(x.about("eng"), "adminListGroups", `"size":`+size, true)
 		x.Shows(enginetest.As(x.Ann), "listGroupNames", `"size":`+size, true)
 	}
-	signOn("", claimcheck.Has)
+	signOn("", oidc.Has)
 	x.set("eng", `"add":["bob"]`)
 	expect("2")
-	signOn("not staff", claimcheck.Has)
+	signOn("not staff", oidc.Has)
 	expect("1")
 	x.Do(x.Managing(x.Bob.User), "adminChangeUser", `{"disabled":true}`)
 	expect("0")
-	signOn("", claimcheck.Unknown)
+	signOn("", oidc.Unknown)
 	expect("1")
 	x.Do(x.Managing(x.Bob.User), "adminChangeUser", `{"disabled":false}`)
 	expect("2")
@@ -143,14 +143,14 @@ func TestGroupsFollowClaims(t *testing.T) {
 	x.Refused(x.about(""), "adminSetGroup", `{"name":"eng","claim":"eng"}`, engine.CodeInvalidField)
 	x.grant("eng", `"claim":"groups = eng"`)
 	for _, step := range []struct {
-		result        claimcheck.Result
+		result        oidc.Result
 		refusal, want string
 	}{
-		{claimcheck.Has, "", " dan"}, {claimcheck.Unknown, "", " dan"}, {claimcheck.Lacks, "", ""}, {claimcheck.Unknown, "", ""},
-		{claimcheck.Has, "not staff", ""}, {claimcheck.Has, "", " dan"}, {claimcheck.Lacks, "not staff", ""},
+		{oidc.Has, "", " dan"}, {oidc.Unknown, "", " dan"}, {oidc.Lacks, "", ""}, {oidc.Unknown, "", ""},
+		{oidc.Has, "not staff", ""}, {oidc.Has, "", " dan"}, {oidc.Lacks, "not staff", ""},
 	} {
-		dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: step.refusal}
-		_, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.WithClaims(dan, claimcheck.Results{"groups=eng": step.result}), "")
+		dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: step.refusal, Claims: oidc.Results{"groups=eng": step.result}}
+		_, _, err := providers.SignInProvided(t.Context(), x.Engine, dan, "")
 		if (err != nil) != (step.refusal != "") {
 			t.Fatalf("%+v: %v", step, err)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -127,18 +127,19 @@ func (c *company) call(f feature.Feature, id string, who *engine.Identity, input
 	n.Succeeds(op.Serve(c.t.Context(), &call, func(in any) error { return json.Unmarshal([]byte(input), in) }))
 }
 
-func (c *company) describe(p *employee, groups claimcheck.Result) providers.ProvidedUser {
+func (c *company) describe(p *employee, groups oidc.Result) providers.ProvidedUser {
 	user := providers.ProvidedUser{Issuer: issuer, Subject: p.name, Username: p.name}
-	user = providers.WithClaims(user, claimcheck.Results{"groups=staff": groups, "groups=eng": groups})
-	user = providers.WithRules(user, providers.Rules{Admission: [][]string{{"groups=staff"}}})
-	return providers.WithRefreshToken(user, p.token())
+	user.Claims = oidc.Results{"groups=staff": groups, "groups=eng": groups}
+	user.Rules = &providers.Rules{Admission: [][]string{{"groups=staff"}}}
+	user.RefreshToken = p.token()
+	return user
 }
 
 func (c *company) signOn(p *employee) *engine.Identity {
 	p.serial++
 	p.lost, p.expired, p.suspended = time.Time{}, false, false
 	n := c.node()
-	token, _, err := providers.SignInProvided(c.t.Context(), n.Engine, c.describe(p, claimcheck.Has), "")
+	token, _, err := providers.SignInProvided(c.t.Context(), n.Engine, c.describe(p, oidc.Has), "")
 	n.Must(err)
 	return n.Identify(token)
 }
@@ -200,11 +201,11 @@ func (c *company) ask(_ context.Context, subject, token string) (providers.Provi
 	p.lost = time.Time{}
 	switch {
 	case c.trouble == hidesClaims:
-		return c.describe(p, claimcheck.Unknown), nil
+		return c.describe(p, oidc.Unknown), nil
 	case c.trouble == dropsClaims, c.groupsAtSignOn, p.demoted:
-		return c.describe(p, claimcheck.Missing), nil
+		return c.describe(p, oidc.Missing), nil
 	}
-	return c.describe(p, claimcheck.Has), nil
+	return c.describe(p, oidc.Has), nil
 }
 
 func (c *company) prepareNotice(_ *engine.Engine, user engine.ID) (func(context.Context) bool, error) {
@@ -300,7 +301,7 @@ func (c *company) check(n *enginetest.Node, p *employee) {
 	}
 	if p.left.IsZero() {
 		excused := p.expired || !p.lost.IsZero() && now.Sub(p.lost) >= 6*every
-		inGroup, err := groups.WouldLeave(n.Engine, n.Store(), p.session.User, claimcheck.Results{"groups=eng": claimcheck.Lacks})
+		inGroup, err := groups.WouldLeave(n.Engine, n.Store(), p.session.User, oidc.Results{"groups=eng": oidc.Lacks})
 		if n.Must(err); p.suspended && !excused || !inGroup {
 			c.t.Fatalf("during %q, %s of %d is suspended: %t; is in the group: %t", c.trouble, p.name, len(c.staff()), p.suspended, inGroup)
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -55,15 +55,9 @@ func (g grant) fits() bool {
 	return len(g.Token)+len(g.Issuer)+len(g.Subject) <= engine.MaxRecordValue-200
 }
 
-// WithRefreshToken returns a person whose sign-in stores a token for the Refresher.
-func WithRefreshToken(p ProvidedUser, token string) ProvidedUser {
-	p.refreshToken = token
-	return p
-}
-
-// UsableRefreshToken returns the token of WithRefreshToken, unless it is too long to store.
+// UsableRefreshToken returns the refresh token, unless it is too long to store.
 func UsableRefreshToken(p ProvidedUser) string {
-	g := grant{ProviderLink: accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject}, Token: p.refreshToken}
+	g := grant{ProviderLink: accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject}, Token: p.RefreshToken}
 	if !g.fits() {
 		return ""
 	}
@@ -88,7 +82,7 @@ func keepGrant(ctx context.Context, e *engine.Engine, user engine.ID, p Provided
 		return deadlines.Set(u, owner, "", deadline{At: u.Now() + engine.Time(lasts.Milliseconds()), Cause: causeNoToken, SignedOn: u.Now()})
 	})
 	if err == nil && lasts > 0 {
-		e.Logger().Warn("the provider sent no usable refresh token, so this user must sign on again", "user", user, "within", lasts, "bytes", len(p.refreshToken))
+		e.Logger().Warn("the provider sent no usable refresh token, so this user must sign on again", "user", user, "within", lasts, "bytes", len(p.RefreshToken))
 	}
 	return err
 }
@@ -125,7 +119,7 @@ func (s *sweep) refresh(ctx context.Context, a *watched) error {
 		return err
 	}
 	next := *a
-	next.grant.Token = cmp.Or(p.refreshToken, a.grant.Token)
+	next.grant.Token = cmp.Or(p.RefreshToken, a.grant.Token)
 	access, why := person.verdict.access(failed)
 	result := access
 	if access == Confirmed {
@@ -172,9 +166,9 @@ func (s *sweep) ask(ctx context.Context, a *watched) (ProvidedUser, error) {
 	switch {
 	case errors.Is(err, ErrLost):
 		s.lost++
-	case p.refreshToken != UsableRefreshToken(p):
+	case p.RefreshToken != UsableRefreshToken(p):
 		return ProvidedUser{}, fmt.Errorf("%w: the next token is too long to store", ErrLost)
-	case err != nil && p.refreshToken == "" && a.deadline.Cause == causeNoToken:
+	case err != nil && p.RefreshToken == "" && a.deadline.Cause == causeNoToken:
 		return p, fmt.Errorf("%w, so the token may be used up: %w", ErrLost, err)
 	}
 	return p, err
@@ -190,7 +184,7 @@ func (s *providedSignIn) judgeRefresh() error {
 		return err
 	}
 	if invited {
-		v.admission = claimcheck.Has
+		v.admission = oidc.Has
 	}
 	s.verdict = v
 	return nil

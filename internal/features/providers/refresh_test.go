@@ -31,8 +31,8 @@ func newLinked(t *testing.T) *linked {
 }
 
 func (x *linked) signOn(token, refusal string) error {
-	p := providers.ProvidedUser{Issuer: issuer, Subject: "dan", VerifiedEmail: "dan@example.org", Refusal: refusal}
-	_, _, err := providers.SignInProvided(x.T.Context(), x.Engine, providers.WithRefreshToken(p, token), "")
+	p := providers.ProvidedUser{Issuer: issuer, Subject: "dan", VerifiedEmail: "dan@example.org", Refusal: refusal, RefreshToken: token}
+	_, _, err := providers.SignInProvided(x.T.Context(), x.Engine, p, "")
 	return err
 }
 
@@ -100,7 +100,7 @@ func TestLastAdministratorKeepsThePassword(t *testing.T) {
 func TestRefreshKeepsTheLatestToken(t *testing.T) {
 	x, down := newLinked(t), errors.New("down")
 	with := func(token string) providers.ProvidedUser {
-		return providers.WithRefreshToken(providers.ProvidedUser{Role: providers.ProvidedAdmin}, token)
+		return providers.ProvidedUser{Role: providers.ProvidedAdmin, RefreshToken: token}
 	}
 	x.Must(x.sweep(time.Minute, with("early"), nil))
 	for _, token := range []string{"", "second"} {

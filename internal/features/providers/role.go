@@ -5,16 +5,16 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 )
 
 // applyRole follows the provider's groups. Guests, and administrators whom a person appointed, are left alone.
 func (s *providedSignIn) applyRole(b *engine.Batch) error {
-	if s.verdict.admin == claimcheck.Lacks && !s.keepsRights {
+	if s.verdict.admin == oidc.Lacks && !s.keepsRights {
 		return s.withdrawAdmin(b)
 	}
 	u, err := b.Tx.User(s.user)
-	if err != nil || s.verdict.admin != claimcheck.Has || u.Admin() || u.Role == engine.RoleGuest {
+	if err != nil || s.verdict.admin != oidc.Has || u.Admin() || u.Role == engine.RoleGuest {
 		return err
 	}
 	if err := engine.FirstError(accounts.ProviderAdmin.SetIn(b, engine.OfUser(s.user), "", true), s.audit(b, "provider_grant_admin")); err != nil {

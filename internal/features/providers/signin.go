@@ -10,7 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/invites"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -35,9 +35,9 @@ type ProvidedUser struct {
 	InviteOnly bool   // a new account needs Invite even without a Refusal
 	Invite     string // the invitation with which the person came, if any
 
-	claims       *claimcheck.Results // a pointer keeps the type comparable
-	rules        *Rules
-	refreshToken string
+	Claims       oidc.Results // of the claims that Rules and groups name
+	Rules        *Rules       // decide from Claims what the person loses; nil: Refusal and Role do
+	RefreshToken string       // for the Refresher
 }
 
 // ProvidedRole is the role that a provider gives a person. The zero value leaves the role as it is.
@@ -306,7 +306,7 @@ func (s *providedSignIn) applyGroups(b *engine.Batch) error {
 	results := s.verdict.claims
 	if s.keepsRights {
 		results = maps.Clone(results)
-		maps.DeleteFunc(results, func(_ string, r claimcheck.Result) bool { return r == claimcheck.Lacks })
+		maps.DeleteFunc(results, func(_ string, r oidc.Result) bool { return r == oidc.Lacks })
 	}
 	if len(results) == 0 {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 )
 
 const (
@@ -314,8 +314,8 @@ func (s *sweep) takeRights(ctx context.Context, a *watched, approved bool) error
 		return engine.IgnoreNotFound(s.save(ctx, a, next))
 	}
 	person.keepsRights = false
-	if person.verdict.admin == claimcheck.Unknown {
-		person.verdict.admin = claimcheck.Lacks
+	if person.verdict.admin == oidc.Unknown {
+		person.verdict.admin = oidc.Lacks
 	}
 	_, err := s.write(ctx, a, func(b *engine.Batch) error {
 		if err := deadlines.RemoveIn(b, engine.OfUser(a.user), ""); err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -24,7 +24,7 @@ type staff struct {
 	linked
 	refresher providers.Refresher
 	fails     func(subject string) error
-	claim     claimcheck.Result // for groups=eng
+	claim     oidc.Result // for groups=eng
 	requests  int
 }
 
@@ -40,7 +40,7 @@ func newStaff(t *testing.T) *staff {
 }
 
 func (x *staff) describe(name string) providers.ProvidedUser {
-	return providers.WithClaims(providers.ProvidedUser{Issuer: issuer, Subject: name, Username: name}, claimcheck.Results{"groups=eng": x.claim})
+	return providers.ProvidedUser{Issuer: issuer, Subject: name, Username: name, Claims: oidc.Results{"groups=eng": x.claim}}
 }
 
 func (x *staff) failFor(leavers ...string) {
@@ -57,7 +57,9 @@ func (x *staff) failFor(leavers ...string) {
 
 func (x *staff) hire(name, refreshToken string) *engine.Identity {
 	x.T.Helper()
-	token, _, err := providers.SignInProvided(x.T.Context(), x.Engine, providers.WithRefreshToken(x.describe(name), refreshToken), "")
+	p := x.describe(name)
+	p.RefreshToken = refreshToken
+	token, _, err := providers.SignInProvided(x.T.Context(), x.Engine, p, "")
 	x.Must(err)
 	return x.Identify(token)
 }
@@ -193,11 +195,11 @@ func TestApplyingCoversOnlyWhatIsHeld(t *testing.T) {
 
 func TestIncidentSheltersNoOtherLeaver(t *testing.T) {
 	x := newStaff(t)
-	x.claim = claimcheck.Has
+	x.claim = oidc.Has
 	group := x.Managing(engine.ID{})
 	group.Object = x.IDIn(x.Do(group, "adminSetGroup", `{"name":"eng","claim":"groups=eng"}`))
 	names, all := x.hireMany(6)
-	x.claim = claimcheck.Lacks // the group was renamed
+	x.claim = oidc.Lacks // the group was renamed
 	x.rejects(names[0])
 	_ = x.after(1)
 	x.expect(true, all[0])
@@ -358,15 +360,15 @@ func TestMissingClaimMeansNoGroups(t *testing.T) {
 	signOn, refresh := func() { x.hire("eve", "t") }, func() { x.Must(x.after(1)) }
 	for _, step := range []struct {
 		do     func()
-		claim  claimcheck.Result
+		claim  oidc.Result
 		member bool
 	}{
-		{signOn, claimcheck.Has, true},
-		{refresh, claimcheck.Missing, true}, // no refresh has carried it
-		{signOn, claimcheck.Unknown, true},
-		{signOn, claimcheck.Missing, false},
-		{refresh, claimcheck.Has, true},
-		{refresh, claimcheck.Missing, false},
+		{signOn, oidc.Has, true},
+		{refresh, oidc.Missing, true}, // no refresh has carried it
+		{signOn, oidc.Unknown, true},
+		{signOn, oidc.Missing, false},
+		{refresh, oidc.Has, true},
+		{refresh, oidc.Missing, false},
 	} {
 		x.claim = step.claim
 		step.do()

@@ -8,7 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/groups"
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -44,28 +44,16 @@ const (
 	causeRights      cause = "rights"      // they keep access, and lose a group or the role of administrator
 )
 
-// Rules names the claims that decide about a person, as keys of claimcheck.Results.
+// Rules names the claims that decide about a person, as keys of oidc.Results.
 type Rules struct {
 	Admission [][]string // a person needs one of each list
 	Admins    []string
 }
 
-// WithClaims returns a person whose sign-in updates the groups that follow claims.
-func WithClaims(p ProvidedUser, results claimcheck.Results) ProvidedUser {
-	p.claims = &results
-	return p
-}
-
-// WithRules returns a person for whom the results of WithClaims decide what they lose, in place of Refusal and Role.
-func WithRules(p ProvidedUser, r Rules) ProvidedUser {
-	p.rules = &r
-	return p
-}
-
-// verdict is what one response says about a person. In it, claimcheck.Missing means that it says nothing.
+// verdict is what one response says about a person. In it, oidc.Missing means that it says nothing.
 type verdict struct {
-	admission, admin claimcheck.Result
-	claims           claimcheck.Results
+	admission, admin oidc.Result
+	claims           oidc.Results
 	news             []string // keys of carriedClaims to set
 }
 
@@ -90,34 +78,32 @@ func carriedKey(kind, issuer, name string) string {
 
 // judge reads the claims of a response. No other code interprets a missing one.
 func judge(p ProvidedUser, kind string, past history) (verdict, error) {
-	v := verdict{admission: claimcheck.Has, admin: claimcheck.Missing, claims: claimcheck.Results{}}
-	if p.claims != nil {
-		if err := v.resolve(p, kind, past); err != nil {
-			return verdict{}, err
-		}
+	v := verdict{admission: oidc.Has, admin: oidc.Missing, claims: oidc.Results{}}
+	if err := v.resolve(p, kind, past); err != nil {
+		return verdict{}, err
 	}
-	if p.rules == nil { // the provider of an embedding program has decided
+	if p.Rules == nil {
 		if p.Refusal != "" {
-			v.admission = claimcheck.Lacks
+			v.admission = oidc.Lacks
 		}
 		switch p.Role {
 		case ProvidedAdmin:
-			v.admin = claimcheck.Has
+			v.admin = oidc.Has
 		case ProvidedMember:
-			v.admin = claimcheck.Lacks
+			v.admin = oidc.Lacks
 		}
 		return v, nil
 	}
-	var all []claimcheck.Result
-	for _, list := range p.rules.Admission {
+	var all []oidc.Result
+	for _, list := range p.Rules.Admission {
 		result, err := v.anyOf(list, p.Issuer, past)
 		if err != nil {
 			return verdict{}, err
 		}
 		all = append(all, result)
 	}
-	v.admission = firstAmong(all, claimcheck.Lacks, claimcheck.Unknown, claimcheck.Missing, claimcheck.Has)
-	admin, err := v.anyOf(p.rules.Admins, p.Issuer, past)
+	v.admission = firstAmong(all, oidc.Lacks, oidc.Unknown, oidc.Missing, oidc.Has)
+	admin, err := v.anyOf(p.Rules.Admins, p.Issuer, past)
 	if err != nil {
 		return verdict{}, err
 	}
@@ -128,7 +114,7 @@ func judge(p ProvidedUser, kind string, past history) (verdict, error) {
 // resolve sets v.claims and v.news.
 func (v *verdict) resolve(p ProvidedUser, kind string, past history) error {
 	carried := map[string]bool{} // thousands of groups may follow one claim
-	for rule, result := range *p.claims {
+	for rule, result := range p.Claims {
 		name := claimName(rule)
 		if _, read := carried[name]; !read {
 			before, err := past(carriedKey(kind, p.Issuer, name))
@@ -138,9 +124,9 @@ func (v *verdict) resolve(p ProvidedUser, kind string, past history) error {
 			carried[name] = before
 		}
 		switch {
-		case carried[name] && result == claimcheck.Missing:
-			result = claimcheck.Lacks
-		case !carried[name] && (result == claimcheck.Has || result == claimcheck.Lacks):
+		case carried[name] && result == oidc.Missing:
+			result = oidc.Lacks
+		case !carried[name] && (result == oidc.Has || result == oidc.Lacks):
 			carried[name] = true
 			v.news = append(v.news, carriedKey(kind, p.Issuer, name))
 		}
@@ -151,13 +137,13 @@ func (v *verdict) resolve(p ProvidedUser, kind string, past history) error {
 
 // anyOf combines alternatives. A claim that comes only at a sign-on may be the one that the person has, so it
 // keeps the others from refusing. A claim that has never come does not.
-func (v *verdict) anyOf(rules []string, issuer string, past history) (claimcheck.Result, error) {
-	var results []claimcheck.Result
+func (v *verdict) anyOf(rules []string, issuer string, past history) (oidc.Result, error) {
+	var results []oidc.Result
 	for _, rule := range rules {
-		if v.claims[rule] == claimcheck.Missing {
+		if v.claims[rule] == oidc.Missing {
 			comes, err := past(carriedKey(atSignOn, issuer, claimName(rule)))
 			if err != nil {
-				return claimcheck.Unknown, err
+				return oidc.Unknown, err
 			}
 			if !comes {
 				continue
@@ -165,11 +151,11 @@ func (v *verdict) anyOf(rules []string, issuer string, past history) (claimcheck
 		}
 		results = append(results, v.claims[rule])
 	}
-	return firstAmong(results, claimcheck.Has, claimcheck.Unknown, claimcheck.Missing, claimcheck.Lacks, claimcheck.Missing), nil
+	return firstAmong(results, oidc.Has, oidc.Unknown, oidc.Missing, oidc.Lacks, oidc.Missing), nil
 }
 
 // firstAmong returns the first of order that is among results, or else the last of order.
-func firstAmong(results []claimcheck.Result, order ...claimcheck.Result) claimcheck.Result {
+func firstAmong(results []oidc.Result, order ...oidc.Result) oidc.Result {
 	for _, r := range order {
 		if slices.Contains(results, r) {
 			return r
@@ -195,9 +181,9 @@ func (v *verdict) access(failed error) (Result, cause) {
 		return Unknown, causeNoToken
 	case errors.Is(failed, ErrRevoked):
 		return Refused, causeRevoked
-	case failed != nil, v.admission == claimcheck.Unknown:
+	case failed != nil, v.admission == oidc.Unknown:
 		return Unknown, causeUnconfirmed
-	case v.admission == claimcheck.Lacks:
+	case v.admission == oidc.Lacks:
 		return Refused, causeRules
 	}
 	return Confirmed, ""
@@ -214,9 +200,9 @@ func (v *verdict) rights(e *engine.Engine, from engine.Reader, user engine.ID) (
 	switch {
 	case err != nil:
 		return Unknown, err
-	case leaves, granted && v.admin == claimcheck.Lacks:
+	case leaves, granted && v.admin == oidc.Lacks:
 		return Refused, nil
-	case granted && v.admin == claimcheck.Unknown:
+	case granted && v.admin == oidc.Unknown:
 		return Unknown, nil
 	}
 	return Confirmed, nil
@@ -225,10 +211,10 @@ func (v *verdict) rights(e *engine.Engine, from engine.Reader, user engine.ID) (
 // TrialPrefix begins the state of a sign-on that a command makes for Preview. A node does not finish it.
 const TrialPrefix = "trial-"
 
-// Conclusion is what a node would conclude from a refresh. claimcheck.Missing means that the response says nothing.
+// Conclusion is what a node would conclude from a refresh. oidc.Missing means that the response says nothing.
 type Conclusion struct {
 	Result           Result
-	Admission, Admin claimcheck.Result
+	Admission, Admin oidc.Result
 }
 
 // Preview judges a refresh as a node would that has seen only one sign-on before. failed is the refresh's error.

@@ -9,8 +9,6 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
-
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 // claims are the claims of an ID token or of the userinfo endpoint. Any of them may have any type.
@@ -70,33 +68,34 @@ func (c claims) find(path string) any {
 
 // user reads who a person is. Many providers put the profile and the groups into the ID token, others
 // only into the response of the userinfo endpoint.
-func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2.TokenSource, proof *oidc.IDToken, token claims) (User, error) {
+func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2.TokenSource, proof *oidc.IDToken, token claims, checks []string) (User, error) {
 	var info claims
 	var unchecked string
 	if party := token["azp"]; party != nil && party != p.cfg.ClientID { // OpenID Connect Core 1.0, section 3.1.3.7
 		return User{}, fmt.Errorf("the ID token was issued to another client: its azp is %q", token.text("azp"))
 	}
 	undecided := p.cfg.Rules.lacking(token)
-	followed, absent := claimcheck.From(ctx), claimcheck.Missing
+	inToken, known := p.cfg.Rules.check(checks, token, nil, Unknown)
+	absent := Missing
 	unvouched := token["email_verified"] == nil && token["xms_edov"] == nil // Okta has that only in userinfo
-	if (undecided != "" || unvouched || !p.cfg.Rules.check(followed, token, nil, claimcheck.Unknown) || token.text(p.cfg.UsernameClaim) == "") && found.UserInfoEndpoint() != "" {
+	if (undecided != "" || unvouched || !known || token.text(p.cfg.UsernameClaim) == "") && found.UserInfoEndpoint() != "" {
 		var err error
-		switch info, err = userInfo(ctx, found, source, proof.Subject); {
+		switch info, err = p.userInfo(ctx, found, source, proof.Subject); {
 		case err != nil && undecided != "": // a guess would refuse somebody, or leave a role, wrongly
-			p.cfg.Rules.check(followed, token, nil, claimcheck.Unknown)
-			return User{}, claimcheck.Mark(fmt.Errorf("the ID token has no claim %s, and the userinfo endpoint failed: %w", undecided, err), claimcheck.ErrUndecided)
+			err = fmt.Errorf("the ID token has no claim %s, and the userinfo endpoint failed: %w", undecided, err)
+			return User{Claims: inToken}, marked{err, ErrUndecided}
 		case err != nil: // the person is known, and lacks only a name, an address or groups
-			absent = claimcheck.Unknown
+			absent = Unknown
 			if unvouched {
 				unchecked = token.text("email")
 			}
 			p.cfg.Logger.Warn("the provider's userinfo request failed", "issuer", p.cfg.Issuer, "err", err)
 		}
 	}
-	p.cfg.Rules.check(followed, token, info, absent)
+	results, _ := p.cfg.Rules.check(checks, token, info, absent)
 	if name := withheld(p.cfg.Rules.Claims, token, info); name != "" { // a refusal would end the person's sessions and role
 		err := fmt.Errorf("the provider has left the claim %s out of the ID token: let it send only the groups of this application, or use roles", name)
-		return User{}, claimcheck.Mark(err, claimcheck.ErrUndecided)
+		return User{Claims: results}, marked{err, ErrUndecided}
 	}
 	unknown := withheld(p.cfg.Rules.Admins, token, info)
 	if unknown != "" {
@@ -109,14 +108,15 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 		Refusal:  p.cfg.Rules.refusal(token, info),
 		Admin:    anyMatches(p.cfg.Rules.Admins, token, info),
 
+		Claims:         results,
 		RoleUnknown:    unknown != "",
 		VerifiedEmail:  cmp.Or(token.verifiedEmail(), info.verifiedEmail()),
 		UncheckedEmail: unchecked,
 	}, nil
 }
 
-func userInfo(ctx context.Context, found *oidc.Provider, source oauth2.TokenSource, subject string) (c claims, err error) {
-	defer func() { claimcheck.Observe(ctx, "userinfo", c, err) }()
+func (p *Provider) userInfo(ctx context.Context, found *oidc.Provider, source oauth2.TokenSource, subject string) (c claims, err error) {
+	defer func() { p.observe("userinfo", c, err) }()
 	info, err := found.UserInfo(ctx, source)
 	if err != nil {
 		return nil, err
@@ -126,4 +126,10 @@ func userInfo(ctx context.Context, found *oidc.Provider, source oauth2.TokenSour
 	}
 	err = info.Claims(&c)
 	return c, err
+}
+
+func (p *Provider) observe(source string, c claims, err error) {
+	if p.cfg.Observe != nil {
+		p.cfg.Observe(source, c, err)
+	}
 }

@@ -21,11 +21,9 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
-
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
-// Config configures a Provider. All fields are required, except Scopes, Rules and Offline.
+// Config configures a Provider. All fields are required, except Scopes, Rules, Offline and Observe.
 type Config struct {
 	Issuer, ClientID, ClientSecret string
 
@@ -41,6 +39,9 @@ type Config struct {
 	Rules  Rules
 
 	Offline bool // request a refresh token that outlasts the session at the provider
+
+	// Observe receives the claims that a sign-in or refresh reads from a source, or the error in their place.
+	Observe func(source string, claims map[string]any, err error)
 }
 
 // Provider is an OpenID Provider with which this server is registered. Its methods may be called
@@ -136,6 +137,8 @@ type User struct {
 	Refusal string // which of the Rules the person fails, and why; empty: they are admitted
 	Admin   bool   // one of Rules.Admins matches
 
+	Claims Results // of the checks that the caller has passed
+
 	RoleUnknown   bool   // the provider withholds a claim of Rules.Admins, so Admin may be wrongly false
 	VerifiedEmail string // an address that the provider vouches for, if any
 	RefreshToken  string // for Refresh; only with Config.Offline
@@ -144,9 +147,9 @@ type User struct {
 	UncheckedEmail string
 }
 
-// Finish checks the query with which the browser has come back, and returns who they are. Errors say
-// what to mend.
-func (p *Provider) Finish(ctx context.Context, callback, secret string, query url.Values) (User, error) {
+// Finish checks the query with which the browser has come back, and returns who they are, with the
+// Results of some checks. Errors name the remedy.
+func (p *Provider) Finish(ctx context.Context, callback, secret string, query url.Values, checks ...string) (User, error) {
 	ctx = oidc.ClientContext(ctx, p.client)
 	parts := strings.Split(secret, ".")
 	if len(parts) != 3 || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(query.Get("state"))) != 1 {
@@ -176,8 +179,8 @@ func (p *Provider) Finish(ctx context.Context, callback, secret string, query ur
 	if err := proof.Claims(&said); err != nil {
 		return User{}, err
 	}
-	claimcheck.Observe(ctx, "ID token", said, nil)
-	u, err := p.user(ctx, found, oauth2.StaticTokenSource(token), proof, said)
+	p.observe("ID token", said, nil)
+	u, err := p.user(ctx, found, oauth2.StaticTokenSource(token), proof, said, checks)
 	if p.cfg.Offline {
 		u.RefreshToken = token.RefreshToken
 	}

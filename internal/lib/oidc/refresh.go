@@ -10,14 +10,12 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
-
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 // Refresh returns what the provider says about a person now (OpenID Connect Core 1.0, section 12). If the
 // provider rejects the token, the error is an *oauth2.RetrieveError. If a later step fails, the result still
 // has the RefreshToken, because the old one may be used up.
-func (p *Provider) Refresh(ctx context.Context, subject, refreshToken string) (User, error) {
+func (p *Provider) Refresh(ctx context.Context, subject, refreshToken string, checks ...string) (User, error) {
 	ctx = oidc.ClientContext(ctx, p.client)
 	found, err := p.discover(ctx)
 	if err != nil {
@@ -25,12 +23,12 @@ func (p *Provider) Refresh(ctx context.Context, subject, refreshToken string) (U
 	}
 	token, err := p.redeem(ctx, found, refreshToken)
 	if mayBeLost(err) {
-		return User{}, claimcheck.Mark(err, claimcheck.ErrLost)
+		return User{}, marked{err, ErrLost}
 	}
 	if err != nil {
 		return User{}, err
 	}
-	u, err := p.refreshed(ctx, found, subject, token)
+	u, err := p.refreshed(ctx, found, subject, token, checks)
 	u.RefreshToken = token.RefreshToken
 	return u, err
 }
@@ -71,19 +69,11 @@ func mayBeLost(err error) bool {
 	return err != nil
 }
 
-func (p *Provider) refreshed(ctx context.Context, found *oidc.Provider, subject string, token *oauth2.Token) (User, error) {
+func (p *Provider) refreshed(ctx context.Context, found *oidc.Provider, subject string, token *oauth2.Token, checks []string) (User, error) {
 	source := oauth2.StaticTokenSource(token)
 	raw, _ := token.Extra("id_token").(string)
 	if raw == "" { // which section 12.2 allows
-		info, err := userInfo(ctx, found, source, subject)
-		if name := p.cfg.Rules.lacking(info); err == nil && name != "" {
-			p.cfg.Rules.check(claimcheck.From(ctx), nil, info, claimcheck.Missing)
-			err = claimcheck.Mark(errors.New("it has no claim "+name), claimcheck.ErrUndecided)
-		}
-		if err != nil {
-			return User{}, fmt.Errorf("the refresh has no ID token, and the userinfo endpoint cannot replace it: %w", err)
-		}
-		return p.user(ctx, found, source, &oidc.IDToken{Issuer: p.cfg.Issuer, Subject: subject}, info)
+		return p.userWithoutToken(ctx, found, source, subject, checks)
 	}
 	proof, err := found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID, Now: p.cfg.Now}).Verify(ctx, raw)
 	if err != nil {
@@ -96,6 +86,20 @@ func (p *Provider) refreshed(ctx context.Context, found *oidc.Provider, subject 
 	if err := proof.Claims(&said); err != nil {
 		return User{}, err
 	}
-	claimcheck.Observe(ctx, "ID token", said, nil)
-	return p.user(ctx, found, source, proof, said)
+	p.observe("ID token", said, nil)
+	return p.user(ctx, found, source, proof, said, checks)
+}
+
+// userWithoutToken reads a person from the userinfo endpoint alone.
+func (p *Provider) userWithoutToken(ctx context.Context, found *oidc.Provider, source oauth2.TokenSource, subject string, checks []string) (User, error) {
+	const failure = "the refresh has no ID token, and the userinfo endpoint cannot replace it"
+	info, err := p.userInfo(ctx, found, source, subject)
+	if err != nil {
+		return User{}, fmt.Errorf("%s: %w", failure, err)
+	}
+	if name := p.cfg.Rules.lacking(info); name != "" {
+		results, _ := p.cfg.Rules.check(checks, nil, info, Missing)
+		return User{Claims: results}, marked{fmt.Errorf("%s: it has no claim %s", failure, name), ErrUndecided}
+	}
+	return p.user(ctx, found, source, &oidc.IDToken{Issuer: p.cfg.Issuer, Subject: subject}, info, checks)
 }

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/klatch-chat/klatch/internal/lib/claimcheck"
 )
 
 // inMemory is a provider that needs no network, and so works with fake time.
@@ -76,7 +74,7 @@ func TestLostResponses(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			u, err := tt.open().Refresh(t.Context(), "ada", "first")
-			if (u.RefreshToken == "next") != tt.ok || (err == nil) != tt.ok || errors.Is(err, claimcheck.ErrLost) != tt.lost || tt.requests != 1 {
+			if (u.RefreshToken == "next") != tt.ok || (err == nil) != tt.ok || errors.Is(err, ErrLost) != tt.lost || tt.requests != 1 {
 				t.Errorf("%s: %+v, %v, after %d requests", name, u, err, tt.requests)
 			}
 		})
