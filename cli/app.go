@@ -30,7 +30,6 @@ const (
 
 // Main runs a command line, in which args[0] is the program, and returns its exit code.
 func Main(args []string, stdout, stderr io.Writer) int {
-	takeOver()
 	app := newApp(stdout, stderr)
 	err := app.Run(terminal.FlagsFirst(app, asked(args)))
 	if err == nil {

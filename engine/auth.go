@@ -23,7 +23,7 @@ type Identity struct {
 	issued    Time    // of a token of another backend; zero: unknown
 
 	scope *TokenScope
-	reads *func(room ID) error // see GrantReads; a pointer keeps Identity comparable
+	reads func(room ID) error // see GrantReads
 }
 
 // issuedBefore reports whether the token is older than an event. It is false for tokens of

@@ -35,7 +35,7 @@ func (s *TokenScope) covers(room ID) bool { return !s.HasRooms() || slices.Conta
 // GrantReads returns a copy of an identity that may read the private rooms for which allow returns nil.
 func GrantReads(who *Identity, allow func(room ID) error) *Identity {
 	reader := *who
-	reader.reads = &allow
+	reader.reads = allow
 	return &reader
 }
 

@@ -149,7 +149,7 @@ const (
 
 // attachments checks the files of a post.
 func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, error) {
-	list := *post.Attachments
+	list := post.Attachments
 	if len(list) > maxAttachments {
 		return nil, InvalidField("attachments", "too_long", fmt.Sprintf("a message may have at most %d files", maxAttachments))
 	}

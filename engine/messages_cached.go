@@ -54,7 +54,7 @@ func CachedPage(e *Engine, q PageQuery, reader ID) (EncodedPage, error) {
 	if err != nil {
 		return EncodedPage{}, err
 	}
-	return EncodedPage{JSON: p.JSON, Prev: p.Prev, Next: part.next, Authors: p.Authors, Outlines: p.outlines, Hit: hit}, nil
+	return EncodedPage{JSON: p.JSON, Prev: p.Prev, Next: part.next, Authors: p.Authors, Outlines: p.Outlines, Hit: hit}, nil
 }
 
 // cachedNewest returns the newest page of a room. Every post changes it, so the store updates it message by message.
@@ -67,7 +67,7 @@ func (e *Engine) cachedNewest(q PageQuery, reader ID) (EncodedPage, error) {
 	if err != nil {
 		return EncodedPage{}, err
 	}
-	return EncodedPage{JSON: p.JSON, Prev: p.Prev, Authors: p.Authors, Outlines: p.outlines, Hit: p.cached}, nil
+	return EncodedPage{JSON: p.JSON, Prev: p.Prev, Authors: p.Authors, Outlines: p.Outlines, Hit: p.Cached}, nil
 }
 
 // pagePart is an older page, or a page of a thread. After a change it is read again as a whole.

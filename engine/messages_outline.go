@@ -46,15 +46,3 @@ func OutlineOf(m *Message) Outline {
 	}
 	return o
 }
-
-// Outlines returns the outlines of a page's messages, which are shared; nil if its store has not set them.
-func Outlines(p *NewestPage) []*Outline { return p.outlines }
-
-// SetOutlines is for stores. Like Outlines it is no method, because NewestPage is part of the public API.
-func SetOutlines(p *NewestPage, all []*Outline) { p.outlines = all }
-
-// WasCached reports whether the store read at most the page's new and changed messages.
-func WasCached(p *NewestPage) bool { return p.cached }
-
-// SetCached is for stores.
-func SetCached(p *NewestPage, cached bool) { p.cached = cached }

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"strings"
 	"time"
-
-	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
 // NewMessage is a message to post.
@@ -16,9 +14,8 @@ type NewMessage struct {
 	Nonce   string // makes repeating the post safe; unique for each user and room within a day
 	ReplyTo ID
 	Data    string // of the app: any JSON value; empty or null for none
-	// Attachments are uploads of the author; nil for none. It is a pointer because programs may
-	// compare messages.
-	Attachments *[]NewAttachment
+	// Attachments are uploads of the author.
+	Attachments []NewAttachment
 	// Stream starts a streamed message: Append continues Body, which may be empty, until Finish.
 	Stream bool
 	// ThreadOnly keeps a reply out of the room's timeline and counts.
@@ -26,20 +23,17 @@ type NewMessage struct {
 	// Writer names the process that writes a stream. A start with the nonce of another writer's is a conflict,
 	// unless that writer is gone and has not finished.
 	Writer string
+	// Unattended says that the author is not at a screen. A first post in a direct room then does not
+	// move their read marker.
+	Unattended bool
+	// EventLine permits a message of package eventline. The caller knows that it is true.
+	EventLine bool
 }
 
 // Post stores a message. It returns when the message is durable and published, and its
 // write concern holds.
 func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message, Receipt, error) {
 	return awaitPost(ctx, func(done func(Message, Receipt, error)) { e.post(ctx, who, n, done) })
-}
-
-type unattended struct{}
-
-// Unattended returns a context for posts whose author is not at a screen. A first post in a direct room then
-// does not move their read marker.
-func Unattended(ctx context.Context) context.Context {
-	return context.WithValue(ctx, unattended{}, true)
 }
 
 // awaitPost starts a post, and waits for its result.
@@ -97,7 +91,7 @@ func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done fun
 	e.submitPost(p, func(m Message, r Receipt, err error) { done(m, AtMost(r, level), err) })
 }
 
-// admitPost is newPost, followed by Config.BeforePost and the rules that depend on ctx.
+// admitPost is newPost, followed by Config.BeforePost and the rules that it could affect.
 func (e *Engine) admitPost(ctx context.Context, who *Identity, n NewMessage) (post, error) {
 	begun := time.Now()
 	p, err := e.newPost(who, n)
@@ -111,12 +105,12 @@ func (e *Engine) admitPost(ctx context.Context, who *Identity, n NewMessage) (po
 		}
 	}
 	if p.event.Payload.(*Posted).isEventLine() {
-		if !eventline.Permitted(ctx) {
+		if !n.EventLine {
 			return post{}, errEventLine
 		}
 		p.slow = 0
 	}
-	if ctx.Value(unattended{}) != nil {
+	if n.Unattended {
 		p.known = true
 	}
 	p.begun = begun
@@ -287,7 +281,7 @@ func (e *Engine) acceptsNewPost(author ID, r Room) error {
 	return nil
 }
 
-func (n *NewMessage) hasFiles() bool { return n.Attachments != nil && len(*n.Attachments) > 0 }
+func (n *NewMessage) hasFiles() bool { return len(n.Attachments) > 0 }
 
 // checkPost checks the form of a post, and returns its data as it is stored.
 func (e *Engine) checkPost(n NewMessage) (string, error) {

@@ -69,19 +69,19 @@ func (e *Engine) watchedOf(ev *Event, ds []delivery, wasLarge bool) (_ *watched,
 	if len(ds) != 1 || ev.Kind != KindReacted && ev.Kind != KindRecordSet {
 		return nil, nil
 	}
-	declared := RecordNotice{class: Folded}
+	declared := RecordNotice{Class: Folded}
 	record, _ := ev.Payload.(*RecordSet)
 	if record != nil {
 		declared = e.recordNotice(record.Type)
 	}
-	if declared.class != Passing && (declared.class != Folded || !wasLarge && !e.large(ev.Room)) {
+	if declared.Class != Passing && (declared.Class != Folded || !wasLarge && !e.large(ev.Room)) {
 		return nil, nil
 	}
-	w := &watched{class: declared.class, actor: actorOf(ev), subject: subjectOf(ev), state: Shared(ds[0].notice)}
+	w := &watched{class: declared.Class, actor: actorOf(ev), subject: subjectOf(ev), state: Shared(ds[0].notice)}
 	if record == nil {
 		w.state, err = e.reactionState(ds[0].notice.(*ReactionNotice))
-	} else if declared.state != nil {
-		w.state, err = declared.state(e, RecordOwner{Room: ev.Room, Message: record.Message}, record.Key)
+	} else if declared.State != nil {
+		w.state, err = declared.State(e, RecordOwner{Room: ev.Room, Message: record.Message}, record.Key)
 	}
 	if err != nil {
 		return nil, IgnoreNotFound(err)

@@ -101,7 +101,7 @@ func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
 	case !who.scope.covers(room):
 		return Room{}, RoleNone, ErrNotFound
 	case a == ActRead && role == RoleNone && r.Private && who.reads != nil:
-		return r, role, (*who.reads)(room)
+		return r, role, who.reads(room)
 	case a != ActRead && who.scope.ReadOnly:
 		return Room{}, RoleNone, ErrReadOnly
 	}

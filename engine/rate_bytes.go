@@ -77,7 +77,7 @@ func (e *Engine) charge(who *Identity, limiter *ratelimit.Limiter[ID], tokens in
 	if exempt, err := e.exempt(who); err != nil || exempt {
 		return err
 	}
-	wait, ok := ratelimit.TakeMore(limiter, who.User, tokens)
+	wait, ok := limiter.TakeMore(who.User, tokens)
 	if ok {
 		return nil
 	}

@@ -26,7 +26,7 @@ func ChargeItems(e *Engine, who *Identity, items int) error {
 	if exempt, err := e.exempt(who); err != nil || exempt {
 		return err
 	}
-	wait, ok := ratelimit.TakeMore(e.itemRate, who.User, items)
+	wait, ok := e.itemRate.TakeMore(who.User, items)
 	if ok {
 		return nil
 	}

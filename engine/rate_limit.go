@@ -37,7 +37,7 @@ func (e *Engine) withDefaultRate(who *Identity) *Identity {
 // TakeOwn takes from the bucket of a token that has its own rate.
 func (e *Engine) TakeOwn(who *Identity) ratelimit.Grant {
 	r, _ := who.OwnRate()
-	return ratelimit.TakeAt(e.tokenRate, who.Token, r)
+	return e.tokenRate.TakeAt(who.Token, r)
 }
 
 // AllowCaller is Allow, but uses the bucket of the caller's token if that has its own.

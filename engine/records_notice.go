@@ -2,21 +2,16 @@ package engine
 
 // RecordNotice makes the notices of one type of record.
 type RecordNotice struct {
-	typ   string
-	make  func(from Reader, o RecordOwner, key string) (any, error)
-	class NoticeClass
-	state stateReader
+	typ  string
+	make func(from Reader, o RecordOwner, key string) (any, error)
+
+	Class NoticeClass
+	State StateReader // nil: the notice itself is the state
 }
 
-// stateReader reads the state of a record's subject, in the committer. If the error matches ErrNotFound,
+// StateReader reads the state of a record's subject, in the committer. If the error matches ErrNotFound,
 // watching sessions receive the ordinary notice.
-type stateReader func(e *Engine, o RecordOwner, key string) (SubjectState, error)
-
-// WithClass returns a notice with another class than Prompt. With a nil state, the notice itself is the state.
-func WithClass(n RecordNotice, class NoticeClass, state stateReader) RecordNotice {
-	n.class, n.state = class, state
-	return n
-}
+type StateReader func(e *Engine, o RecordOwner, key string) (SubjectState, error)
 
 // Notice describes what sessions receive when a record of this type is set or removed: those of
 // its room, of its user or, for a record of the server, all. Like other notices, the result is a
@@ -25,7 +20,7 @@ func WithClass(n RecordNotice, class NoticeClass, state stateReader) RecordNotic
 // notice receives the record's present state, because the event may have lost to a later one.
 // So a session may receive the same notice twice. notice runs in the committer, and must not block.
 func (t RecordType[T]) Notice(notice func(r Record[T], found bool) any) RecordNotice {
-	return RecordNotice{typ: t.Name, class: Prompt, make: func(from Reader, o RecordOwner, key string) (any, error) {
+	return RecordNotice{typ: t.Name, Class: Prompt, make: func(from Reader, o RecordOwner, key string) (any, error) {
 		value, found, err := t.Get(from, o, key)
 		if err != nil {
 			return nil, err

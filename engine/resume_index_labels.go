@@ -111,7 +111,7 @@ type replayFilter struct {
 func (s *Session) replayFilter() replayFilter {
 	f := replayFilter{me: actorHash(s.identity.User), markers: !s.allMarkers, silent: s.engine.silentRecord}
 	if s.watch != nil {
-		f.class = func(typ string) NoticeClass { return s.engine.recordNotice(typ).class }
+		f.class = func(typ string) NoticeClass { return s.engine.recordNotice(typ).Class }
 		for _, id := range s.watch.Users {
 			f.users = append(f.users, actorHash(id))
 		}

@@ -59,6 +59,6 @@ type NewestPage struct {
 	Shared bool
 	Except []ID // in order; nil if not Shared
 
-	outlines []*Outline
-	cached   bool
+	Outlines []*Outline // of its messages; shared
+	Cached   bool       // the store read at most the new and changed messages
 }

@@ -36,7 +36,7 @@ func (s *Store) newest(room engine.ID, collapsed bool, limit int, reader engine.
 	if err != nil {
 		return engine.NewestPage{}, err
 	}
-	engine.SetCached(&out, cached)
+	out.Cached = cached
 	return out, nil
 }
 

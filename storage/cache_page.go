@@ -208,8 +208,7 @@ func assemble(s *Store, list []cachedMessage, prev, next *engine.ID, reader engi
 	b = jsonout.OptionalID(append(b, `,"next":`...), next)
 	b = append(b, "}\n"...)
 
-	out := engine.NewestPage{JSON: slices.Clip(b), Prev: cloneID(prev), Authors: authors}
-	engine.SetOutlines(&out, outlines)
+	out := engine.NewestPage{JSON: slices.Clip(b), Prev: cloneID(prev), Authors: authors, Outlines: outlines}
 	if !personal {
 		out.Except, out.Shared = reactorsOf(list)
 	}

@@ -6,10 +6,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-// Build makes a klatch that a nemesis can disturb, in a directory.
-func Build(dir string) (binary string, err error) { return buildTree("", dir, false) }
-
-// buildTree is Build for the source in tree; empty means the current module.
+// buildTree makes a klatch that a nemesis can disturb, in a directory. An empty tree means the current module.
 func buildTree(tree, dir string, race bool) (binary string, err error) {
 	args := []string{"-tags", "nemesis"}
 	if race {

@@ -19,11 +19,11 @@ func (u *user) newPost(room string) *Op {
 }
 
 // attachments returns the files of a post, or nil.
-func (o *Op) attachments() *[]client.File {
+func (o *Op) attachments() []client.File {
 	if o.upload == nil {
 		return nil
 	}
-	return &[]client.File{{ID: o.upload.Value}}
+	return []client.File{{ID: o.upload.Value}}
 }
 
 func postRequest(o *Op) request {

@@ -56,7 +56,7 @@ type newAttachment struct {
 }
 
 // uploadsOf returns the files of a post as the engine takes them.
-func uploadsOf(list []newAttachment) (*[]engine.NewAttachment, error) {
+func uploadsOf(list []newAttachment) ([]engine.NewAttachment, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -68,7 +68,7 @@ func uploadsOf(list []newAttachment) (*[]engine.NewAttachment, error) {
 		}
 		files[i] = engine.NewAttachment{Upload: id, Description: f.Description}
 	}
-	return &files, nil
+	return files, nil
 }
 
 // streamPart is more text for a message that was posted with stream.

@@ -13,8 +13,8 @@ type Post struct {
 	Body    string
 	Nonce   string // makes repeating the post safe for a day, and is for this text and room only; default: a random one
 	ReplyTo string
-	Data    any     // of the app: what JSON can hold, at most 4 KiB of it; nil for none
-	Files   *[]File // what REST.Upload has returned; nil for none
+	Data    any    // of the app: what JSON can hold, at most 4 KiB of it; nil for none
+	Files   []File // what REST.Upload has returned
 }
 
 // Posted is a message that the server has stored.
@@ -75,11 +75,7 @@ func (p Post) request() request {
 	if p.Nonce == "" {
 		p.Nonce = rand.Text()
 	}
-	r := request{Type: "post", Room: p.Room, Body: p.Body, Nonce: p.Nonce, ReplyTo: p.ReplyTo, Data: p.Data}
-	if p.Files != nil {
-		r.Files = *p.Files
-	}
-	return r
+	return request{Type: "post", Room: p.Room, Body: p.Body, Nonce: p.Nonce, ReplyTo: p.ReplyTo, Data: p.Data, Files: p.Files}
 }
 
 func (r *reply) posted() Posted { return Posted{r.ID, r.At, r.Position, r.Durability} }

@@ -106,7 +106,7 @@ func newAppWalk(t *testing.T, appMode bool) *appWalk {
 
 	file, err := uploads.Save(w.other.ID, engine.NewUpload{Name: "plan", Size: 4 << 20}, bytes.NewReader(nodetest.Picture(t, 600, 400)))
 	noError(t, err)
-	m, _, err := w.engine.Post(ctx, w.other.who, engine.NewMessage{Room: w.theirs, Body: "hi zqsecret", Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
+	m, _, err := w.engine.Post(ctx, w.other.who, engine.NewMessage{Room: w.theirs, Body: "hi zqsecret", Attachments: []engine.NewAttachment{{Upload: file.ID}}})
 	noError(t, err)
 	if answer := w.request(w.other, "PUT", "/api/v1/me/avatar", "", smallPicture); !strings.HasPrefix(answer, "200") {
 		t.Fatal(answer)

@@ -60,7 +60,7 @@ func (c *connection) post(f *frame) (any, error) {
 }
 
 // attachments returns the files of a post; nil for none.
-func attachments(f *frame) (*[]engine.NewAttachment, error) {
+func attachments(f *frame) ([]engine.NewAttachment, error) {
 	if len(f.Attachments) == 0 {
 		return nil, nil
 	}
@@ -72,7 +72,7 @@ func attachments(f *frame) (*[]engine.NewAttachment, error) {
 		}
 		files[i] = engine.NewAttachment{Upload: id, Description: a.Description}
 	}
-	return &files, nil
+	return files, nil
 }
 
 // appData returns the data of a post as JSON, whatever the format of the connection.

@@ -274,7 +274,7 @@ func (s *scene) sayWithFile() engine.ID {
 	s.t.Helper()
 	file, err := s.files.Save(s.author.ID, engine.NewUpload{Name: "plan", Size: 4 << 20}, bytes.NewReader(s.picture))
 	noError(s.t, err)
-	m, _, err := s.engine.Post(context.Background(), s.author.who, engine.NewMessage{Room: s.room, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
+	m, _, err := s.engine.Post(context.Background(), s.author.who, engine.NewMessage{Room: s.room, Attachments: []engine.NewAttachment{{Upload: file.ID}}})
 	noError(s.t, err)
 	return m.ID
 }

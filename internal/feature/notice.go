@@ -27,7 +27,8 @@ func Notify[T, N any](class engine.NoticeClass, frame, summary string, records e
 		}
 		return nil
 	})
-	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: class, Source: engine.WithClass(source, class, nil)}
+	source.Class = class
+	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: class, Source: source}
 }
 
 // LiveState returns the notice of a state that the feature passes to engine.SetLiveState. Only watching
@@ -37,8 +38,8 @@ func LiveState[N any](frame, summary string) Notice {
 }
 
 // WithState gives a passing or folded notice the state that watching sessions receive in its place.
-func (n Notice) WithState(read func(e *engine.Engine, o engine.RecordOwner, key string) (engine.SubjectState, error)) Notice {
-	n.Source = engine.WithClass(n.Source, n.Class, read)
+func (n Notice) WithState(read engine.StateReader) Notice {
+	n.Source.State = read
 	return n
 }
 

@@ -51,7 +51,7 @@ func filledChat(t *testing.T) (src Source, want map[engine.FileHash][]byte, r fi
 	for _, content := range [][]byte{large, {}, []byte("lost")} {
 		file, err := uploads.Save(who.User, engine.NewUpload{Name: "f", Size: int64(len(content))}, bytes.NewReader(content))
 		noError(t, err)
-		m, _, err := n.Post(t.Context(), who, engine.NewMessage{Room: room, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
+		m, _, err := n.Post(t.Context(), who, engine.NewMessage{Room: room, Attachments: []engine.NewAttachment{{Upload: file.ID}}})
 		noError(t, err)
 		r = filledRoom{n.Engine, who, room, append(r.messages, m.ID)}
 		want[file.Hash] = content

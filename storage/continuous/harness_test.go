@@ -252,7 +252,7 @@ func (n *node) post(body string, contents ...[]byte) engine.ID {
 		n.contents[a.Hash], n.uploads[a.ID], attachments = b, a, append(attachments, engine.NewAttachment{Upload: a.ID})
 		n.mu.Unlock()
 	}
-	posted, _, err := n.Post(n.t.Context(), n.who, engine.NewMessage{Room: n.room, Body: body, Attachments: &attachments})
+	posted, _, err := n.Post(n.t.Context(), n.who, engine.NewMessage{Room: n.room, Body: body, Attachments: attachments})
 	must(n.t, err)
 	return posted.ID
 }

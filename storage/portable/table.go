@@ -37,11 +37,6 @@ type kind struct {
 // Redaction is a set of reasons to leave fields of an event out of an export.
 type Redaction uint8
 
-// Fate is the former name of Redaction.
-//
-// Deprecated: use Redaction.
-type Fate = Redaction
-
 // The reasons. Events without any are exported completely.
 const (
 	Replaced Redaction = 1 << iota // a later edit has replaced the content

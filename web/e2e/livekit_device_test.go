@@ -33,7 +33,9 @@ func (d callDevice) Open(t testing.TB, name, url string, options ...chromedp.Exe
 		chromedp.Flag("use-file-for-fake-audio-capture", deviceFile(t, "tone.wav", wave(d.Tone))),
 		chromedp.Flag("autoplay-policy", "no-user-gesture-required"), // ClickOn is no gesture
 	}, options...)
-	w := browsertest.OpenInProfile(launch{t, d, options}, name, "about:blank")
+	launch := d.launch(t)
+	launch.ChromiumOptions = options
+	w := launch.OpenInProfile(t, name, "about:blank")
 	w.Run(browsertest.OnNewDocument(d.Script), chromedp.Navigate(url))
 	return w
 }
@@ -48,7 +50,10 @@ user_pref("network.dns.native_https_query", false);`
 func (d callDevice) OpenFirefox(t testing.TB, url string) *browsertest.Firefox {
 	t.Helper()
 	d.Prefix = append([]string{"env", "PULSE_SERVER=" + startSpeaker(t)}, d.Prefix...)
-	return browsertest.OpenFirefox(launch{TB: t, device: d}, url)
+	launch := d.launch(t)
+	launch.FirefoxPreferences = fmt.Sprintf(firefoxDevice, d.Tone)
+	launch.FirefoxScript = d.Script
+	return launch.OpenFirefox(t, url)
 }
 
 // startSpeaker starts an audio server that discards its input. Without one, Firefox runs no AudioContext.
@@ -75,21 +80,11 @@ func startSpeaker(t testing.TB) (socket string) {
 	}
 }
 
-// launch tells package browsertest how to start a device's browser.
-type launch struct {
-	testing.TB
-	device  callDevice
-	options []chromedp.ExecAllocatorOption
-}
-
-func (l launch) Launcher(browser string) (testing.TB, string) {
-	return l.TB, deviceFile(l.TB, "browser", fmt.Appendf(nil, "#!/bin/sh\nexec %s %q \"$@\"\n", strings.Join(l.device.Prefix, " "), browser))
-}
-
-func (l launch) ChromiumOptions() []chromedp.ExecAllocatorOption { return l.options }
-
-func (l launch) FirefoxSetup() (preferences, script string) {
-	return fmt.Sprintf(firefoxDevice, l.device.Tone), l.device.Script
+// launch runs a browser behind the device's prefix.
+func (d callDevice) launch(t testing.TB) browsertest.Launch {
+	return browsertest.Launch{Wrap: func(browser string) string {
+		return deviceFile(t, "browser", fmt.Appendf(nil, "#!/bin/sh\nexec %s %q \"$@\"\n", strings.Join(d.Prefix, " "), browser))
+	}}
 }
 
 func deviceFile(t testing.TB, name string, content []byte) (path string) {

@@ -182,7 +182,7 @@ func (s *service) answer(b *engine.Batch, room engine.ID, call openCall, active 
 	call.Invited, call.Answered = nil, cmp.Or(call.Answered, engine.Time(s.engine.Now().UnixMilli()))
 	for _, user := range invited {
 		if slices.Contains(active, user) {
-			ratelimit.Refund(s.rings, ringPair{call.By, user})
+			s.rings.Refund(ringPair{call.By, user})
 		} else {
 			call.Invited = append(call.Invited, user)
 		}

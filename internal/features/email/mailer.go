@@ -115,8 +115,8 @@ func (m *Mailer) ConfirmationLimit(user engine.ID, address string) Limit {
 			return nil, engine.RateError(wait)
 		}
 		return func() {
-			ratelimit.Refund(m.requesters, user)
-			ratelimit.Refund(m.confirmations, mailbox)
+			m.requesters.Refund(user)
+			m.confirmations.Refund(mailbox)
 		}, nil
 	}
 }
@@ -131,7 +131,7 @@ func (m *Mailer) ResetLimit(user engine.ID) Limit {
 		if wait, ok := m.resets.Allow(user); !ok {
 			return nil, engine.RateError(wait)
 		}
-		return func() { ratelimit.Refund(m.resets, user) }, nil
+		return func() { m.resets.Refund(user) }, nil
 	}
 }
 

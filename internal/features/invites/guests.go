@@ -54,7 +54,7 @@ func Pending(e *engine.Engine, room engine.ID) (bool, error) {
 }
 
 // findGuestRooms returns the rooms of a new invitation; nil if refs is.
-func findGuestRooms(e *engine.Engine, refs []string) (*[]engine.ID, error) {
+func findGuestRooms(e *engine.Engine, refs []string) ([]engine.ID, error) {
 	switch {
 	case refs == nil:
 		return nil, nil
@@ -76,7 +76,7 @@ func findGuestRooms(e *engine.Engine, refs []string) (*[]engine.ID, error) {
 		ids = append(ids, id)
 	}
 	slices.SortFunc(ids, engine.ID.Compare)
-	return new(slices.Compact(ids)), nil
+	return slices.Compact(ids), nil
 }
 
 func storeGuestCode(b *engine.Batch, code string, invite engine.Claims) error {

@@ -26,7 +26,7 @@ type NewInvite struct {
 	Lifetime time.Duration // 0: a week
 	Uses     int           // how many people may use it; 0: one
 
-	guest *[]engine.ID // the rooms, if it is for guests; a pointer keeps NewInvite comparable
+	GuestRooms []engine.ID // with any, it is for guests
 }
 
 // MakeInvite is Invite for one person.
@@ -45,10 +45,7 @@ func Invite(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewIn
 	if err := n.check(); err != nil {
 		return "", i, r, err
 	}
-	c := engine.Claims{Use: engine.UseInvite, Admin: n.Admin, Expires: e.Now().Add(n.Lifetime).UTC()}
-	if n.guest != nil {
-		c.GuestRooms = *n.guest
-	}
+	c := engine.Claims{Use: engine.UseInvite, Admin: n.Admin, GuestRooms: n.GuestRooms, Expires: e.Now().Add(n.Lifetime).UTC()}
 	if n.Uses > 1 {
 		c.Uses = n.Uses
 	}
@@ -84,7 +81,7 @@ func (n *NewInvite) check() error {
 		return engine.InvalidField("expires_in_s", "malformed", "an invite can be valid for at most a year")
 	case n.Uses < 0 || n.Uses > maxInviteUses:
 		return engine.InvalidField("uses", "malformed", fmt.Sprintf("an invite can be for 1 to %d people", maxInviteUses))
-	case n.guest != nil && n.Admin:
+	case len(n.GuestRooms) > 0 && n.Admin:
 		return engine.InvalidField("guest_rooms", "malformed", "an invite is for an administrator or for guests, not both")
 	case n.Uses > 1 && n.Admin:
 		return engine.InvalidField("uses", "malformed", "an invite for an administrator is for one person")

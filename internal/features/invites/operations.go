@@ -79,7 +79,7 @@ func addInvitation(ctx context.Context, c *feature.Call, in newInvitation) (out 
 	if err != nil {
 		return out, err
 	}
-	out.Invite, out.Invitation, c.Receipt, err = Invite(ctx, c.Engine, c.Who, NewInvite{Admin: in.Admin, Note: in.Note, Lifetime: lifetime, Uses: in.Uses, guest: guest})
+	out.Invite, out.Invitation, c.Receipt, err = Invite(ctx, c.Engine, c.Who, NewInvite{Admin: in.Admin, Note: in.Note, Lifetime: lifetime, Uses: in.Uses, GuestRooms: guest})
 	out.ExpiresAt, out.Code = out.Invitation.ExpiresAt, out.Invitation.Code
 	return out, err
 }

@@ -36,7 +36,7 @@ func (it *item) remind(ctx context.Context, e *engine.Engine, who *engine.Identi
 		}
 	}
 	data := reminderPrefix + note.Message.String() + `"}}`
-	_, _, err = e.PostSystem(ctx, engine.TheOperator, engine.NewMessage{Room: note.Room, Body: "Your reminder is due.", Data: data, Nonce: it.nonce()})
+	_, _, err = e.PostSystem(ctx, engine.TheOperator, engine.NewMessage{Room: note.Room, Body: "Your reminder is due.", Data: data, Nonce: it.nonce(), Unattended: true})
 	return err
 }
 
@@ -58,7 +58,7 @@ func (it *item) postNote(ctx context.Context, e *engine.Engine, who *engine.Iden
 	if err != nil {
 		return none, err
 	}
-	m, _, err := e.Post(engine.Unattended(ctx), who, engine.NewMessage{Room: notes, Body: strings.TrimSpace(body), Nonce: it.nonce()})
+	m, _, err := e.Post(ctx, who, engine.NewMessage{Room: notes, Body: strings.TrimSpace(body), Nonce: it.nonce(), Unattended: true})
 	return engine.MessageRef{Room: notes, Message: m.ID}, err
 }
 

@@ -55,8 +55,8 @@ func (s *site) login(agent string) string {
 }
 
 func (s *site) signOn(refreshToken string) string {
-	dan := providers.ProvidedUser{Issuer: issuer, Subject: "dan", Username: "dan", Session: "sid"}
-	token, _, err := providers.SignInProvided(s.t.Context(), s.a.Engine, providers.WithRefreshToken(dan, refreshToken), firefox)
+	dan := providers.ProvidedUser{Issuer: issuer, Subject: "dan", Username: "dan", Session: "sid", RefreshToken: refreshToken}
+	token, _, err := providers.SignInProvided(s.t.Context(), s.a.Engine, dan, firefox)
 	s.a.Must(err)
 	s.sync()
 	return token

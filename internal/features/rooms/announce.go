@@ -29,8 +29,8 @@ func Announcing(ctx context.Context, c *feature.Call, user engine.ID, set func()
 	if err != nil {
 		return receipt, err
 	}
-	line := engine.NewMessage{Room: c.Room, Body: eventline.AddedBody(added.Username), Data: eventline.AddedData}
-	_, posted, err := c.Engine.Post(eventline.Permit(ctx), c.Who, line)
+	line := engine.NewMessage{Room: c.Room, Body: eventline.AddedBody(added.Username), Data: eventline.AddedData, EventLine: true}
+	_, posted, err := c.Engine.Post(ctx, c.Who, line)
 	if err != nil && engine.Denied(err) { // the caller may add people, but not post
 		_, posted, err = c.Engine.PostSystem(ctx, engine.TheOperator, line)
 	}

@@ -64,7 +64,7 @@ func TestMessageAfterManyLines(t *testing.T) {
 	ada, bob := n.AddUser("ada"), n.AddUser("bob")
 	room := n.AddRoom("coffee", ada, bob)
 	for range 410 {
-		if _, _, err := n.Post(eventline.Permit(t.Context()), ada, engine.NewMessage{Room: room, Body: eventline.ArrivalBody, Data: eventline.ArrivalData}); err != nil {
+		if _, _, err := n.Post(t.Context(), ada, engine.NewMessage{Room: room, Body: eventline.ArrivalBody, Data: eventline.ArrivalData, EventLine: true}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // PostUnattended posts for a user who is not at a screen, as a schedule or an assistant does. Unlike their
 // own posts, it marks nothing as read.
 func PostUnattended(ctx context.Context, e *engine.Engine, who *engine.Identity, n engine.NewMessage) (engine.Message, engine.Receipt, error) {
-	ctx = engine.Unattended(ctx)
+	n.Unattended = true
 	if n.ReplyTo.IsZero() {
 		return e.Post(ctx, who, n)
 	}

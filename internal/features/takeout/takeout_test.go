@@ -96,7 +96,7 @@ func (w *shortWriter) Write(b []byte) (int, error) {
 func TestFailures(t *testing.T) {
 	e, ann, room := newRoom(t)
 	good, lost, changed, cut := engine.ID{1}, engine.ID{2}, engine.ID{3}, engine.ID{4}
-	_, _, err := e.Post(t.Context(), ann, engine.NewMessage{Room: room, Attachments: &[]engine.NewAttachment{{Upload: good}, {Upload: lost}, {Upload: changed}, {Upload: cut}}})
+	_, _, err := e.Post(t.Context(), ann, engine.NewMessage{Room: room, Attachments: []engine.NewAttachment{{Upload: good}, {Upload: lost}, {Upload: changed}, {Upload: cut}}})
 	must(t, err)
 	x := New(e, nil, func(_ context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 		switch {

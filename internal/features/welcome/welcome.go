@@ -66,8 +66,8 @@ func arrive(ctx context.Context, c *feature.Call, _ feature.None) (Arrival, erro
 	}
 	// A room in slow mode has too many messages already.
 	if !room.ID.IsZero() && settings.Announce && room.SlowMode == 0 {
-		line := engine.NewMessage{Room: room.ID, Body: eventline.ArrivalBody, Data: eventline.ArrivalData, Nonce: "arrival-" + c.Who.User.String()}
-		_, _, err := c.Engine.Post(eventline.Permit(ctx), c.Who, line)
+		line := engine.NewMessage{Room: room.ID, Body: eventline.ArrivalBody, Data: eventline.ArrivalData, Nonce: "arrival-" + c.Who.User.String(), EventLine: true}
+		_, _, err := c.Engine.Post(ctx, c.Who, line)
 		if err != nil && !engine.Denied(err) {
 			return Arrival{}, err
 		}

@@ -1,6 +1,4 @@
 // Package ratelimit has token buckets by key, in bounded memory.
-//
-// Limiter is part of the public API through package engine, so TakeAt and TakeMore are not methods.
 package ratelimit
 
 import (
@@ -58,10 +56,10 @@ type Grant struct {
 func (l *Limiter[K]) Rate() Rate { return *l.rate.Load() }
 
 // Take takes a token from key's bucket, if there is one.
-func (l *Limiter[K]) Take(key K) Grant { return TakeAt(l, key, l.Rate()) }
+func (l *Limiter[K]) Take(key K) Grant { return l.TakeAt(key, l.Rate()) }
 
 // TakeAt is Take for a key that always has the given rate.
-func TakeAt[K comparable](l *Limiter[K], key K, r Rate) Grant {
+func (l *Limiter[K]) TakeAt(key K, r Rate) Grant {
 	if r.PerSecond <= 0 {
 		return Grant{OK: true}
 	}
@@ -79,7 +77,7 @@ func TakeAt[K comparable](l *Limiter[K], key K, r Rate) Grant {
 
 // TakeMore takes all of some further tokens for a request that has taken one, or none of them. wait
 // includes the first token, which a retry needs again.
-func TakeMore[K comparable](l *Limiter[K], key K, tokens int) (wait time.Duration, ok bool) {
+func (l *Limiter[K]) TakeMore(key K, tokens int) (wait time.Duration, ok bool) {
 	now, r := l.now(), l.Rate()
 	if r.PerSecond <= 0 {
 		return 0, true
@@ -93,7 +91,7 @@ func TakeMore[K comparable](l *Limiter[K], key K, tokens int) (wait time.Duratio
 }
 
 // Refund returns a token that Take has granted.
-func Refund[K comparable](l *Limiter[K], key K) { TakeMore(l, key, -1) }
+func (l *Limiter[K]) Refund(key K) { l.TakeMore(key, -1) }
 
 // Refused returns how often Take found an empty bucket.
 func (l *Limiter[K]) Refused() uint64 { return l.refused.Load() }

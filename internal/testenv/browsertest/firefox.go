@@ -48,20 +48,22 @@ type reply struct {
 // OpenFirefox starts Firefox and shows an address.
 func OpenFirefox(t testing.TB, url string) *Firefox {
 	t.Helper()
-	path, preferences, script := testenv.Tool(t, "firefox-esr", "firefox"), "", ""
-	if custom, ok := t.(customLaunch); ok {
-		t, path = custom.Launcher(path)
-		preferences, script = custom.FirefoxSetup()
-	}
+	return Launch{}.OpenFirefox(t, url)
+}
+
+// OpenFirefox starts Firefox and shows an address.
+func (l Launch) OpenFirefox(t testing.TB, url string) *Firefox {
+	t.Helper()
+	path := l.program(testenv.Tool(t, "firefox-esr", "firefox"))
 	f := &Firefox{T: t, waiting: map[int]chan reply{}}
-	f.connect(start(t, path, preferences))
+	f.connect(start(t, path, l.FirefoxPreferences))
 	var tab struct{ Context string }
 	f.command("session.new", map[string]any{"capabilities": map[string]any{}}, nil)
 	f.command("session.subscribe", map[string]any{"events": []string{"log.entryAdded"}}, nil)
 	f.command("browsingContext.create", map[string]any{"type": "tab"}, &tab) // in the first tab, the address bar keeps the focus
 	f.context = tab.Context
-	if script != "" {
-		f.command("script.addPreloadScript", map[string]any{"functionDeclaration": "() => {" + tellViolations + ";\n" + script + "}"}, nil)
+	if l.FirefoxScript != "" {
+		f.command("script.addPreloadScript", map[string]any{"functionDeclaration": "() => {" + tellViolations + ";\n" + l.FirefoxScript + "}"}, nil)
 	}
 	f.Navigate(url)
 	return f

@@ -1,17 +1,20 @@
 package browsertest
 
-import (
-	"testing"
+import "github.com/chromedp/chromedp"
 
-	"github.com/chromedp/chromedp"
-)
+// Launch changes how a browser starts. The zero value changes nothing.
+type Launch struct {
+	// Wrap returns the program to run in place of a browser.
+	Wrap func(browser string) string
 
-// customLaunch is an optional interface of the testing.TB of OpenInProfile and OpenFirefox. It is no parameter,
-// because only klatch's own tests need it, and every exported name is permanent.
-type customLaunch interface {
-	// Launcher returns the test itself, and the program to run in place of a browser.
-	Launcher(browser string) (testing.TB, string)
-	ChromiumOptions() []chromedp.ExecAllocatorOption
-	// FirefoxSetup returns more preferences, and a script that runs first in each document.
-	FirefoxSetup() (preferences, script string)
+	ChromiumOptions    []chromedp.ExecAllocatorOption
+	FirefoxPreferences string
+	FirefoxScript      string // runs first in each document
+}
+
+func (l Launch) program(browser string) string {
+	if l.Wrap == nil {
+		return browser
+	}
+	return l.Wrap(browser)
 }

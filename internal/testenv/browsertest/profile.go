@@ -16,13 +16,15 @@ const noPushService = `if (window.PushManager) PushManager.prototype.subscribe =
 // [Open] are incognito windows, in which Chromium installs no page and allows no notifications.
 func OpenInProfile(t testing.TB, name, url string) *Window {
 	t.Helper()
-	own := &browser{options: []chromedp.ExecAllocatorOption{chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")}}
-	path := Need(t)
-	if custom, ok := t.(customLaunch); ok {
-		t, path = custom.Launcher(path)
-		own.options = custom.ChromiumOptions()
-	}
-	ctx, err := own.started(path)
+	loopback := chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
+	return Launch{ChromiumOptions: []chromedp.ExecAllocatorOption{loopback}}.OpenInProfile(t, name, url)
+}
+
+// OpenInProfile shows an address in a browser of its own.
+func (l Launch) OpenInProfile(t testing.TB, name, url string) *Window {
+	t.Helper()
+	own := &browser{options: l.ChromiumOptions}
+	ctx, err := own.started(l.program(Need(t)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,10 +9,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// API is a Node with the methods of package engine in front of those of the core. So the released
-// functions of features are methods too.
+// API is a Node with its test.
 type API struct {
-	*engine.Engine
 	*Node
 	T testing.TB
 }
@@ -25,7 +23,7 @@ func OpenAPI(t testing.TB, changes ...func(*engine.Config)) *API {
 		change(&cfg)
 	}
 	n := Open(t, cfg)
-	return &API{n.Engine, n, t}
+	return &API{n, t}
 }
 
 // PlainTokens makes an engine accept "NAME ROOM ROOM ..." as the token of another backend.

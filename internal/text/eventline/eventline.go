@@ -6,7 +6,6 @@
 package eventline
 
 import (
-	"context"
 	"strings"
 )
 
@@ -43,11 +42,3 @@ func Of(body, data string) string {
 	}
 	return ""
 }
-
-type permit struct{}
-
-// Permit returns a context in which a line may be posted. The caller knows that it is true.
-func Permit(ctx context.Context) context.Context { return context.WithValue(ctx, permit{}, true) }
-
-// Permitted reports whether a context comes from Permit.
-func Permitted(ctx context.Context) bool { return ctx.Value(permit{}) != nil }
