@@ -17,8 +17,6 @@ import (
 	"github.com/klatch-chat/klatch/bench/corpus"
 )
 
-func init() { company.Play = playCompany }
-
 // companyRun is a run of klatch bench company. Each page belongs to a shard, whose loop owns its
 // state. A further loop does the TLS handshakes, so that live pages do not wait for them.
 type companyRun struct {
@@ -27,7 +25,6 @@ type companyRun struct {
 	*fleet
 	ctx     context.Context
 	cancel  func()
-	traffic company.Traffic
 	nodes   []*companyNode
 	dialer  *loop
 	shards  []*shard
@@ -38,7 +35,6 @@ type companyRun struct {
 	stalls  *stallRecorder
 
 	warmUpTime time.Duration
-	Released   bool // Page is that of v0.4.0, which cannot watch
 
 	posts      sync.Map // of *trackedPost, by number from 1
 	posted     atomic.Int64
@@ -75,7 +71,8 @@ type latencyKey struct {
 	action company.Action // may be empty
 }
 
-func playCompany(ctx context.Context, cfg company.Config) (company.Report, error) {
+// PlayCompany runs klatch bench company.
+func PlayCompany(ctx context.Context, cfg company.Config) (company.Report, error) {
 	r, err := openCompany(ctx, cfg)
 	if err != nil {
 		return company.Report{}, err
@@ -86,9 +83,9 @@ func playCompany(ctx context.Context, cfg company.Config) (company.Report, error
 }
 
 func openCompany(ctx context.Context, cfg company.Config) (_ *companyRun, err error) {
-	r := &companyRun{Config: cfg, traffic: cfg.Page.Traffic(), Released: cfg.Page == company.PageV040, size: len(cfg.Roster.People) - company.Outsiders,
+	r := &companyRun{Config: cfg, size: len(cfg.Roster.People) - company.Outsiders,
 		timeout: answerPatience, warmUpTime: warmUpTime, ended: counters{}, rng: rand.New(rand.NewPCG(1, 2)), texts: corpus.New(company.CorpusSeed)}
-	r.report = company.Report{People: r.size, Age: cfg.Roster.Age, VeteranThreads: cfg.Roster.VeteranThreads, Page: cfg.Page, Released: r.Released, Calls: cfg.Calls, Spare: cfg.Spare, Length: cfg.Length}
+	r.report = company.Report{People: r.size, Age: cfg.Roster.Age, VeteranThreads: cfg.Roster.VeteranThreads, Calls: cfg.Calls, Spare: cfg.Spare, Length: cfg.Length}
 	r.ctx, r.cancel = context.WithCancel(ctx)
 	r.fleet = &fleet{cfg: Config{Protocol: webProtocol{}}, start: time.Now(), onEnd: pageEnded}
 	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), loopCount+4)) // see newFleet

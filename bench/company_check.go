@@ -177,7 +177,7 @@ func (p *webPage) totalsChanged(kind, data []byte) {
 	}
 }
 
-func (r *companyRun) refetchesPolls() bool { return r.Released || r.size <= largeRoom }
+func (r *companyRun) refetchesPolls() bool { return r.size <= largeRoom }
 
 // loaded takes the body of a response.
 func (p *webPage) loaded(t *task, body []byte) {

@@ -2,16 +2,10 @@ package bench
 
 import (
 	"bufio"
-	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"sync"
 	"time"
-
-	"github.com/klatch-chat/klatch/bench/company"
 )
 
 const browserConnections = 6 // to one host, in HTTP/1.1
@@ -37,9 +31,6 @@ func (p *webPage) fetch(c *call) {
 		response, err := conn.exchange(request)
 		if err != nil && reused && !errors.Is(err, os.ErrDeadlineExceeded) { // the server had closed the idle connection
 			response, err = conn.exchange(request)
-		}
-		if err == nil && c.task != nil && c.task.action == company.RefetchPoll {
-			response.body, err = decompressed(response.body)
 		}
 		r.on(p.shard.loop, func() { p.fetched(c, response, err); p.release(conn) })
 	})
@@ -78,22 +69,6 @@ func (p *webPage) fetched(c *call, response reply, err error) {
 		p.shard.fail("%s %s: %v", c.verb, c.paths[0], err)
 	case response.status/100 != 2:
 		p.shard.fail("%s %s: %d %s", c.verb, c.paths[0], response.status, upTo(response.body, 200))
-	default:
-		p.loaded(c.task, response.body)
 	}
 	p.stepDone(c.task)
-}
-
-var gzipReaders = sync.Pool{New: func() any { return new(gzip.Reader) }}
-
-func decompressed(body []byte) ([]byte, error) {
-	if bytes.HasPrefix(body, []byte("{")) {
-		return body, nil
-	}
-	z := gzipReaders.Get().(*gzip.Reader)
-	defer gzipReaders.Put(z)
-	if err := z.Reset(bytes.NewReader(body)); err != nil {
-		return nil, err
-	}
-	return io.ReadAll(io.LimitReader(z, answerMost))
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-func tinyCompany(t *testing.T, age company.Age, people int, page company.Page, phases ...string) *companyRun {
+func tinyCompany(t *testing.T, age company.Age, people int, phases ...string) *companyRun {
 	t.Helper()
 	store, roster, err := seed.Open(t.Context(), t.TempDir(), age, people, 500)
 	if err != nil {
@@ -25,7 +25,7 @@ func tinyCompany(t *testing.T, age company.Age, people int, page company.Page, p
 		calls = 3
 	}
 	r, err := openCompany(t.Context(), company.Config{Binary: testenv.Klatch(t), Store: store, Roster: roster, Nodes: 1, Calls: calls,
-		Page: page, Phases: phases, Length: 0.02, IdleHTTP: people, Log: io.Discard, Progress: func(string) {}})
+		Phases: phases, Length: 0.02, IdleHTTP: people, Log: io.Discard, Progress: func(string) {}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,19 +39,16 @@ func tinyCompany(t *testing.T, age company.Age, people int, page company.Page, p
 
 func TestCompany(t *testing.T) {
 	for _, c := range []struct {
-		page        company.Page
 		people      int
 		phases      []string
 		want, class string
 	}{
-		{company.CurrentPage, largeRoom + 10, company.Phases, "rush steady restart gather react vote", company.Everybody},
-		{company.PageV060, 20, []string{company.Rush}, "rush", company.Everybody},
-		{company.PageV050, 20, []string{company.Rush}, "rush", company.Everybody},
-		{company.PageV040, 20, []string{company.Table}, "open quiet status react vote", company.Unrelated},
+		{largeRoom + 10, company.Phases, "rush steady restart gather react vote", company.Everybody},
+		{20, []string{company.Table}, "open quiet status react vote", company.Unrelated},
 	} {
-		t.Run(string(c.page), func(t *testing.T) {
+		t.Run(c.phases[0], func(t *testing.T) {
 			t.Parallel()
-			r := tinyCompany(t, "", c.people, c.page, c.phases...)
+			r := tinyCompany(t, "", c.people, c.phases...)
 			if err := r.playPhases(); err != nil {
 				t.Fatal(err)
 			}
@@ -81,7 +78,7 @@ func TestCompany(t *testing.T) {
 }
 
 func TestOldCompany(t *testing.T) {
-	r := tinyCompany(t, company.Old, 20, company.CurrentPage, company.Rush, company.WarmUp, company.Costs, company.Erasure)
+	r := tinyCompany(t, company.Old, 20, company.Rush, company.WarmUp, company.Costs, company.Erasure)
 	r.warmUpTime = time.Millisecond
 	if err := r.playPhases(); err != nil {
 		t.Fatal(err)
@@ -96,7 +93,7 @@ func TestOldCompany(t *testing.T) {
 
 // TestCompanySkipsReplay has a page open after more than it wants replayed. Only a later loss counts.
 func TestCompanySkipsReplay(t *testing.T) {
-	r := tinyCompany(t, "", 10, company.CurrentPage)
+	r := tinyCompany(t, "", 10)
 	r.cfg.Protocol = &faultyLink{}
 	act := func(page int, do func(*webPage, int64)) {
 		if err := r.prepare(r.pages[page:page+1], do); err != nil {
@@ -143,7 +140,7 @@ func (f *faultyLink) Message(c *Client, data []byte) {
 }
 
 func TestCompanyDetectsFaults(t *testing.T) {
-	r := tinyCompany(t, "", 10, company.CurrentPage)
+	r := tinyCompany(t, "", 10)
 	r.cfg.Protocol = &faultyLink{}
 	all := func(pages []*webPage, do func(*webPage, int64)) {
 		if err := r.prepare(pages, do); err != nil {

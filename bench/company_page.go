@@ -16,10 +16,8 @@ import (
 )
 
 const (
-	never        = math.MaxInt64
-	largeRoom    = 250 // members
-	shownMembers = 14  // rows of the member list
-	watchedLists = 8
+	never     = math.MaxInt64
+	largeRoom = 250 // members
 
 	cachedAuthors = 50 // one for each message of a page
 )
@@ -32,7 +30,6 @@ type webPage struct {
 	client *Client
 	rooms  []membership // the hall first
 	open   *membership
-	recent []*membership // small rooms whose members it still watches
 
 	connection uint16 // counts from 1
 	connected  bool
@@ -40,7 +37,6 @@ type webPage struct {
 	hint       time.Duration // the server's, for the next attempt
 	cursor     []byte
 	opening    *task // nil once the page is live
-	olderNode  bool  // it has no route for namesakes
 	ahead      bool  // between first_room and ready, whose frames are repeated
 	replaying  bool
 	live       bool
@@ -76,25 +72,16 @@ type membership struct {
 	skipped   string   // the last message of a skipped replay
 	markerDue bool
 	markedAt  int64
-	inCall    int  // participants
-	listDue   bool // its members will be read again
+	inCall    int // participants
 }
 
-func (m *membership) large() bool  { return len(m.Members) > largeRoom }
-func (m *membership) shown() []int { return m.Members[:min(shownMembers, len(m.Members))] }
+func (m *membership) large() bool { return len(m.Members) > largeRoom }
 
 // authors returns the members who stand for the authors of the newest page.
 func (m *membership) authors() []int { return m.Members[:min(cachedAuthors, len(m.Members))] }
 
-func (p *webPage) current() bool { return p.run.Page == company.CurrentPage }
-
-// sinceV060 reports whether the page is that of v0.6.0 or a later one.
-func (p *webPage) sinceV060() bool {
-	return p.current() || p.run.Page == company.PageV060
-}
-
-// frugal reports whether the page saves the requests and presence that it saves on a large server.
-func (p *webPage) frugal() bool { return p.sinceV060() && p.run.size > largeRoom }
+// frugal reports whether the page saves the requests that it saves on a large server.
+func (p *webPage) frugal() bool { return p.run.size > largeRoom }
 
 func (p *webPage) hall() *membership { return &p.rooms[company.Hall] }
 
@@ -156,7 +143,7 @@ func (p *webPage) disconnected() {
 		p.run.running.Add(1)
 	}
 	p.attempt++
-	p.live, p.connected, p.hint, p.recent, p.queued = false, false, 0, nil, nil
+	p.live, p.connected, p.hint, p.queued = false, false, 0, nil
 	clear(p.calls)
 	delete(p.shard.urgent, p.client)
 	for _, t := range slices.Clone(p.tasks) {
@@ -257,28 +244,21 @@ func (p *webPage) receive(kind, data []byte) {
 		p.activityChanged(data)
 	case "typing":
 		p.nameTypist(string(text(after(data, `"user":"`))))
-	case "presence":
-		p.refetchMembers(data)
 	case "call_changed":
 		p.callChanged(data)
-	case "profile_changed":
-		p.refetchProfile(text(after(data, `"user":"`)))
 	case "reaction", "reaction_count", "poll_results", "poll_changed":
 		p.totalsChanged(kind, data)
 	}
 }
 
 func (p *webPage) ready(data []byte) {
-	if !p.run.Released && !bytes.Contains(data, []byte(`"watching":true`)) {
-		p.shard.fail("this server supports only the released page")
-	}
 	for i := range p.rooms {
 		p.rooms[i].inCall = 0
 	}
 	p.attempt, p.owedFrom = 0, min(p.owedFrom, p.run.since())
 	p.replaying = bytes.Contains(data, []byte(`"resumed":true`))
-	p.ahead, p.olderNode = false, false
-	if p.sinceV060() && len(p.cursor) > 0 && !p.replaying {
+	p.ahead = false
+	if len(p.cursor) > 0 && !p.replaying {
 		p.skipReplay(data)
 	}
 	p.cursor = append(p.cursor[:0], text(after(data, `"cursor":"`))...)
@@ -288,11 +268,7 @@ func (p *webPage) ready(data []byte) {
 // show switches to a room. In a meeting the page only loads it, and stays in the hall.
 func (p *webPage) show(m *membership, at int64) {
 	if m == p.hall() || !p.run.meeting.Load() {
-		if !p.open.large() && !p.frugal() {
-			p.recent = slices.Insert(p.recent, 0, p.open)
-		}
-		p.recent = slices.DeleteFunc(p.recent, func(other *membership) bool { return other == m })
-		p.open, p.recent = m, p.recent[:min(len(p.recent), watchedLists-1)]
+		p.open = m
 	}
 	p.begin(&task{action: company.Switch, at: at, room: m})
 }
@@ -313,7 +289,7 @@ func (p *webPage) throttled(due *bool, last *int64, delay time.Duration, f func(
 // markRead follows web/client/src/sync/read-markers.ts.
 func (p *webPage) markRead(m *membership) {
 	delay := 300 * time.Millisecond
-	if m.large() && !p.run.Released {
+	if m.large() {
 		delay += rand.N(time.Duration(min(len(m.Members), 10_000)) * time.Millisecond / 2)
 	}
 	p.throttled(&m.markerDue, &m.markedAt, delay, func() { p.send("read", `,"room":"`+m.ID+`","id":"`+m.newest+`"`) })
@@ -349,7 +325,7 @@ func (p *webPage) refetchActivity() {
 // replyReplayed has an opening load the activity, since activity_changed is not replayed.
 func (p *webPage) replyReplayed() {
 	switch t := p.opening; {
-	case t == nil || p.hasActivity || slices.Contains(p.run.traffic[t.action], "activity"):
+	case t == nil || p.hasActivity || slices.Contains(company.Current[t.action], "activity"):
 	case slices.Contains(p.tasks, t):
 		p.start(t, "activity")
 	default:
@@ -360,7 +336,7 @@ func (p *webPage) replyReplayed() {
 
 // nameTypist follows web/client/src/sync/lookup.ts. Without a member list, a page knows only the authors.
 func (p *webPage) nameTypist(user string) {
-	if !p.current() || p.olderNode || !p.live || user == "" || user == p.ID || p.typists[user] {
+	if !p.live || user == "" || user == p.ID || p.typists[user] {
 		return
 	}
 	if slices.ContainsFunc(p.open.authors(), func(m int) bool { return p.run.Roster.People[m].ID == user }) {
@@ -371,28 +347,6 @@ func (p *webPage) nameTypist(user string) {
 	}
 	p.typists[user] = true
 	p.begin(&task{action: company.Typist, at: p.run.since(), room: p.open, id: user})
-}
-
-// refetchMembers follows web/src/state/sorted-members.ts.
-func (p *webPage) refetchMembers(presence []byte) {
-	m := p.open
-	if !p.sinceV060() || !p.live || !m.large() || m.listDue || len(p.tasks) > 0 || string(text(after(presence, `"room":"`))) != m.ID {
-		return
-	}
-	pause := max(time.Second, time.Duration(integer(after(presence, `"online":`)))*60*time.Millisecond)
-	m.listDue = true
-	p.shard.after(pause/2+rand.N(pause/2), func() {
-		if m.listDue = false; p.live && p.open == m {
-			p.begin(&task{action: company.RefetchMembers, at: p.run.since(), room: m})
-		}
-	})
-}
-
-func (p *webPage) refetchProfile(user []byte) {
-	shown := func(m int) bool { return p.run.Roster.People[m].ID == string(user) }
-	if p.live && (shown(p.client.Index) || slices.ContainsFunc(p.open.shown(), shown)) {
-		p.begin(&task{action: company.RefetchProfile, at: p.run.since(), room: p.open, id: string(user)})
-	}
 }
 
 const firstPollPause, longestPollPause = 250 * time.Millisecond, 8 * time.Second

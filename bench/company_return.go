@@ -34,9 +34,9 @@ func (p *webPage) skipReplay(data []byte) {
 			m.owed = m.owed[1:]
 		}
 	}
-	steps := p.run.traffic[company.LateOpen]
+	steps := company.Current[company.LateOpen]
 	if p.opening.action == company.Reconnect {
-		steps = p.run.traffic[company.LateReconnect]
+		steps = company.Current[company.LateReconnect]
 	}
 	p.opening.steps = steps[slices.Index(steps, company.Then):]
 	p.countFrame([]byte(skippedReplays))

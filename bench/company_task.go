@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,7 +46,7 @@ func temporary(status int) bool {
 }
 
 func (p *webPage) begin(t *task) {
-	t.page, t.steps, t.waiting = p, p.run.traffic[t.action], 0
+	t.page, t.steps, t.waiting = p, company.Current[t.action], 0
 	if t.action == company.Reply && p.frugal() {
 		p.repliedTo = append(p.repliedTo, t.id)
 	}
@@ -71,9 +70,6 @@ func (p *webPage) advance(t *task) {
 	}
 	if t.waiting > 0 {
 		return
-	}
-	if t.room.large() && (t.action == company.FirstOpen || t.action == company.SecondOpen || t.action == company.Switch) {
-		p.begin(&task{action: company.ShowCrowd, room: t.room})
 	}
 	if t.done != nil {
 		t.done()
@@ -109,7 +105,7 @@ func (p *webPage) start(t *task, step string) {
 	switch verb, paths, _ := strings.Cut(company.InRoom(step, t.room.large()), " "); verb {
 	case "read":
 		p.markRead(t.room)
-	case "active", "postpone":
+	case "postpone":
 		p.send(verb, "")
 	case "hello":
 		t.waiting++
@@ -124,26 +120,14 @@ func (p *webPage) start(t *task, step string) {
 
 // expand replaces the placeholders of paths.
 func (p *webPage) expand(t *task, paths string) string {
-	if strings.Contains(paths, "{shown}") {
-		paths = strings.ReplaceAll(paths, "{shown}", strings.Join(p.idsOf(t.room.shown()), ","))
-	}
-	rows := "200"
-	if t.room.large() {
-		rows = company.SortedRows
-	}
 	if strings.Contains(paths, "{authors}") {
 		paths = strings.ReplaceAll(paths, "{authors}", strings.Join(p.idsOf(t.room.authors()), ","))
 	}
-	if p.olderNode {
-		paths = strings.ReplaceAll(paths, company.Namesakes, company.Members)
-	}
-	for _, v := range [...][2]string{{"{rows}", rows}, {"{room}", t.room.ID}, {"{id}", t.id}, {"{me}", p.ID}, {"{word}", t.text}, {"{emoji}", escapedEmoji}} {
+	for _, v := range [...][2]string{{"{room}", t.room.ID}, {"{id}", t.id}, {"{me}", p.ID}, {"{word}", t.text}} {
 		paths = strings.ReplaceAll(paths, v[0], v[1])
 	}
 	return paths
 }
-
-var escapedEmoji = url.PathEscape(company.Emoji)
 
 func (p *webPage) idsOf(people []int) (ids []string) {
 	for _, person := range people {
@@ -161,44 +145,19 @@ func (p *webPage) fields(t *task, kind string) (fields string) {
 		if len(p.cursor) > 0 {
 			fields = `,"cursor":"` + string(p.cursor) + `"`
 		}
-		if p.sinceV060() {
-			fields += fmt.Sprintf(`,"archived":%s,"max_replay":%d,"first_room":%q`, jsonList(p.open.ID), company.MaxReplay, p.open.ID)
-		}
-		switch {
-		case p.run.Released:
-			return fields
-		case t.action == company.FirstOpen && p.current():
+		fields += fmt.Sprintf(`,"archived":%s,"max_replay":%d,"first_room":%q`, jsonList(p.open.ID), company.MaxReplay, p.open.ID)
+		if t.action == company.FirstOpen {
 			return fields + `,"watch":{"watched_signals":true}`
-		case t.action == company.FirstOpen:
-			return fields + `,"watch":{}`
-		case t.action == company.SecondOpen && !p.current():
-			return fields + `,"watch":{"rooms":` + jsonList(p.open.ID) + `}`
 		}
 		return fields + p.fields(t, "watch")
 	case "watch":
-		if p.current() {
-			return `,"watch":{"rooms":` + jsonList(p.open.ID) + `,"details":true,"watched_signals":true}`
-		}
-		lists := []string{p.open.ID}
-		for _, m := range p.recent {
-			lists = append(lists, m.ID)
-		}
-		if p.open.large() {
-			fields = `,"users":` + jsonList(p.idsOf(p.open.shown())...)
-			if p.sinceV060() {
-				fields += `,"slow_counts":true`
-			}
-		}
-		if p.sinceV060() {
-			fields += `,"details":true`
-		}
-		return `,"watch":{"rooms":` + jsonList(p.open.ID) + `,"members":` + jsonList(lists...) + fields + `}`
+		return `,"watch":{"rooms":` + jsonList(p.open.ID) + `,"details":true,"watched_signals":true}`
 	case "typing":
 		return `,"room":"` + t.room.ID + `"`
 	case "signal":
 		return `,"room":"` + t.room.ID + `","name":"klatch.typing","data":"` + t.id + `"`
 	case "activity":
-		if p.run.Released || t.action == company.MoreActivity {
+		if t.action == company.MoreActivity {
 			return `,"limit":50`
 		}
 		return `,"limit":50,"brief":true`
@@ -244,10 +203,7 @@ func (p *webPage) request(c *call) {
 	var fields string
 	switch {
 	case c.verb == "get":
-		fields = `,"paths":` + jsonList(c.paths...) + p.validators(c)
-		if p.sinceV060() {
-			fields += `,"interactive":true`
-		}
+		fields = `,"paths":` + jsonList(c.paths...) + p.validators(c) + `,"interactive":true`
 	case len(c.paths) > 0:
 		p.fetch(c)
 		return
@@ -264,7 +220,7 @@ func (p *webPage) request(c *call) {
 // validators returns the field etags of a get, if the page sends it.
 func (p *webPage) validators(c *call) string {
 	early := c.task.action == company.FirstOpen && slices.Contains(c.task.steps, company.Then)
-	if !p.sinceV060() || early || !slices.ContainsFunc(c.paths, company.Revalidates) {
+	if early || !slices.ContainsFunc(c.paths, company.Revalidates) {
 		return ""
 	}
 	etags := make([]string, len(c.paths))
@@ -334,12 +290,9 @@ func (p *webPage) refusedPaths(c *call, data []byte) (refused []string) {
 		data = after(data, `{"status":`)
 		if status := int(integer(data)); temporary(status) {
 			refused = append(refused, path)
-		} else if status == http.StatusOK && p.sinceV060() {
+		} else if status == http.StatusOK {
 			p.keep(c.task, path, data)
-		} else if status == http.StatusNotFound && strings.HasSuffix(path, "/namesakes") {
-			p.olderNode = true
-			p.start(c.task, "get "+company.Members)
-		} else if status != http.StatusOK && status != http.StatusNotModified {
+		} else if status != http.StatusNotModified {
 			p.shard.fail("get %s: %s", path, upTo(data, 200))
 		}
 	}

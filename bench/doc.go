@@ -65,8 +65,6 @@
 // the nodes to a fake LiveKit, without media. Each leaves for some seconds within five minutes, and connects
 // again after a restart. In the end every page must show the right numbers. No call starts during a phase.
 //
-// --page plays the page of a release, for comparisons with its --binary. That of v0.4.0 reads by HTTP and
-// receives every notice. --phases table replaces the
-// mix: everybody has the large room open, and only the posts of two people in an unrelated room must keep the
-// bound.
+// --phases table replaces the mix: everybody has the large room open, and only the posts of two people in an
+// unrelated room must keep the bound.
 package bench

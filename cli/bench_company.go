@@ -15,6 +15,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/klatch-chat/klatch/bench"
 	"github.com/klatch-chat/klatch/bench/company"
 	"github.com/klatch-chat/klatch/bench/company/seed"
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
@@ -28,7 +29,7 @@ func companyCommand() *cli.Command {
 		UsageText: "klatch bench company [flags]",
 		Description: "It seeds a store, starts its own nodes, and plays a morning rush, steady work, a restart and an all-hands meeting over TLS.\n" +
 			"The exit code is 1 if the run failed or exceeded a bound.\n\n" +
-			"Examples:\n   klatch bench company --stores stores\n   klatch bench company --users 2000 --page v0.4.0 --phases table",
+			"Examples:\n   klatch bench company --stores stores\n   klatch bench company --users 2000 --phases table",
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "users", Usage: "`N` people, each with one web client", Value: 10_000},
 			&cli.IntFlag{Name: "messages", Usage: "`N` messages in the store", Value: 1_000_000},
@@ -37,8 +38,6 @@ func companyCommand() *cli.Command {
 			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases, also warm-up, costs, crash and erasure; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
 			&cli.Float64Flag{Name: "length", Usage: "play this `SHARE` of each phase, such as 0.25, at the same rates", Value: 1},
 			&cli.IntFlag{Name: "calls", Usage: "`N` calls in progress on a fake LiveKit, one of them in the room of everybody"},
-			&cli.StringFlag{Name: "page", Usage: "play the web client of this `VERSION`: current, v0.6.0, v0.5.0, or v0.4.0, which reads by HTTP and receives every notice", Value: string(company.CurrentPage)},
-			&cli.BoolFlag{Name: "released", Usage: "the same as --page v0.4.0"},
 			&cli.IntFlag{Name: "http-connections", Usage: "all clients together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
 			&cli.StringFlag{Name: "binary", Usage: "the `FILE` of klatch to measure", DefaultText: "this one"},
 			&cli.IntFlag{Name: "nodes", Usage: "spread the clients over `N` nodes", Value: 1},
@@ -55,13 +54,6 @@ func companyCommand() *cli.Command {
 		},
 		Action: runCompany,
 	}
-}
-
-func companyPage(c *cli.Context) company.Page {
-	if c.Bool("released") && !c.IsSet("page") {
-		return company.PageV040
-	}
-	return company.Page(c.String("page"))
 }
 
 func checkCompanyFlags(c *cli.Context) error {
@@ -81,12 +73,6 @@ func checkCompanyFlags(c *cli.Context) error {
 		return terminal.UsageErrorf(c, "--age must be old or young")
 	case c.IsSet("baseline") && !strings.Contains(phases, company.Costs):
 		return terminal.UsageErrorf(c, "--baseline needs --phases with costs")
-	case companyPage(c).Traffic() == nil:
-		return terminal.UsageErrorf(c, "--page must be current, v0.6.0, v0.5.0 or v0.4.0")
-	case c.Bool("released") && companyPage(c) != company.PageV040:
-		return terminal.UsageErrorf(c, "--released means --page v0.4.0: leave out one of them")
-	case c.Int("calls") > 0 && companyPage(c) == company.PageV040:
-		return terminal.UsageErrorf(c, "--calls does not work with --released or --page v0.4.0: that page has no calls")
 	case c.IsSet("nats") != c.IsSet("files-bucket"):
 		return terminal.UsageErrorf(c, "--nats and --files-bucket need each other")
 	case c.IsSet("nats") && c.Bool("find-max"):
@@ -151,7 +137,7 @@ func tryCompany(ctx context.Context, c *cli.Context, people, connections int) (o
 		defer os.RemoveAll(stores)
 	}
 	cfg := company.Config{
-		Binary: cmp.Or(c.String("binary"), self), Nodes: c.Int("nodes"), Spare: c.Bool("spare-node"), Page: companyPage(c),
+		Binary: cmp.Or(c.String("binary"), self), Nodes: c.Int("nodes"), Spare: c.Bool("spare-node"),
 		Phases: strings.Split(c.String("phases"), ","), Length: c.Float64("length"), Calls: c.Int("calls"),
 		IdleHTTP: cmp.Or(c.Int("http-connections"), connections-people), Profiles: c.String("profiles"), Stalls: c.String("stalls"), Log: log,
 		Progress: func(phase string) { fmt.Fprintf(c.App.ErrWriter, "%d people: %s\n", people, phase) },
@@ -177,7 +163,7 @@ func tryCompany(ctx context.Context, c *cli.Context, people, connections int) (o
 	if err != nil {
 		return false, err
 	}
-	report, err := company.Play(ctx, cfg)
+	report, err := bench.PlayCompany(ctx, cfg)
 	report.Machine = machine
 	report.Compare(baseline)
 	report.Judge(c.Duration("max-p99"), c.Duration("max-opening"))

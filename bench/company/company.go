@@ -3,7 +3,6 @@
 package company
 
 import (
-	"context"
 	"errors"
 	"io"
 	"time"
@@ -17,7 +16,6 @@ type Config struct {
 	Nodes  int
 	Spare  bool     // one more node, which has no clients
 	NATS   []string // the flags that make nodes stateless; without them, several nodes use gossip
-	Page   Page
 	Calls  int      // in progress, one of them in the Hall
 	Phases []string // some of AllPhases, or only Table
 
@@ -69,9 +67,6 @@ const (
 
 // ErrOverloaded ends a run whose next phase cannot begin.
 var ErrOverloaded = errors.New("actions remain without a response")
-
-// Play runs the benchmark. Package bench sets it, because a function exported there would be permanent.
-var Play func(context.Context, Config) (Report, error)
 
 // Largest searches for the most people, in hundreds and within a tenth, for whom try succeeds.
 // It begins with first, and returns 0 if even 100 are too many.

@@ -13,15 +13,13 @@ import (
 
 // Report is the result of a run.
 type Report struct {
-	People   int      `json:"people"`
-	Page     Page     `json:"page"`
-	Released bool     `json:"released_page"` // Page is PageV040
-	Calls    int      `json:"calls,omitempty"`
-	Spare    bool     `json:"spare_node,omitempty"` // the last node had no clients
-	Length   float64  `json:"length"`
-	Phases   []Phase  `json:"phases"`
-	Misses   []string `json:"misses"`
-	Stalls   []string `json:"stalls,omitempty"` // the files in Config.Stalls
+	People int      `json:"people"`
+	Calls  int      `json:"calls,omitempty"`
+	Spare  bool     `json:"spare_node,omitempty"` // the last node had no clients
+	Length float64  `json:"length"`
+	Phases []Phase  `json:"phases"`
+	Misses []string `json:"misses"`
+	Stalls []string `json:"stalls,omitempty"` // the files in Config.Stalls
 
 	Age            Age     `json:"age,omitempty"`
 	VeteranThreads int     `json:"veteran_threads,omitempty"` // as in Roster

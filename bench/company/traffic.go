@@ -11,7 +11,6 @@ const (
 	SecondOpen Action = "second open" // with a cache and its cursor
 	Reconnect  Action = "reconnect"
 	Switch     Action = "room switch" // to a room that is not in the cache
-	ShowCrowd  Action = "show crowd"  // follows an opening or a switch in a large room, on pages that show its members
 	Older      Action = "older page"
 	Type       Action = "typing"
 	Post       Action = "post"
@@ -42,9 +41,7 @@ const (
 
 	// A notice has outdated something on screen.
 	RefetchActivity Action = "refetch activity"
-	RefetchMembers  Action = "refetch members" // of a large room
 	RefetchPoll     Action = "refetch poll"
-	RefetchProfile  Action = "refetch profile"
 )
 
 // Traffic lists the steps of each action. A step is an HTTP request below /api/v1, the type of a
@@ -58,24 +55,16 @@ const MaxReplay = 16384
 const Then = "then"
 
 const (
-	message  = "/rooms/{room}/messages/{id}"
-	newest   = "/rooms/{room}/messages?limit=50&collapsed=true"
-	search   = "/search?q={word}&time_zone=UTC&utc_offset=0&limit=25&language=en-US"
-	history  = newest + "&details=true"
-	ofRoom   = "/rooms/{room}/rights /rooms/{room}/pins " + inSmall + Namesakes
-	ofPerson = "/me/preferences /me/blocks /me/categories /me/seen /me/rights /me/saved?limit=1 /me/pause /me/later?limit=100&reminded=true /community /people?ids={me}"
+	message   = "/rooms/{room}/messages/{id}"
+	newest    = "/rooms/{room}/messages?limit=50&collapsed=true"
+	search    = "/search?q={word}&time_zone=UTC&utc_offset=0&limit=25&language=en-US"
+	namesakes = "/rooms/{room}/namesakes"
+	history   = newest + "&details=true"
+	ofRoom    = "/rooms/{room}/rights /rooms/{room}/pins " + inSmall + namesakes
+	ofPerson  = "/me/preferences /me/blocks /me/categories /me/seen /me/rights /me/saved?limit=1 /me/pause /me/later?limit=100&reminded=true /community /people?ids={me}"
 )
 
-const (
-	authors = "/people?ids={authors}" // the names in cached messages
-
-	// Namesakes is the path that an older node lacks. The page then reads Members in its place.
-	Namesakes = "/rooms/{room}/namesakes"
-	Members   = "/rooms/{room}/members?limit=200&details=true"
-
-	// SortedRows is the value of {rows} in a large room.
-	SortedRows = "50&sorted=true"
-)
+const authors = "/people?ids={authors}" // the names in cached messages
 
 // A path with one of these prefixes is read only in a room of that size.
 const inSmall, inLarge = "small:", "large:"
@@ -103,7 +92,7 @@ func InRoom(step string, large bool) string {
 var Current = Traffic{
 	FirstOpen:       {"hello", Then, "get " + history, Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
 	SecondOpen:      {"hello", Then, "activity", "get " + ofPerson + " " + ofRoom + " " + authors, "read"},
-	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights " + inSmall + Namesakes + " " + inLarge + authors},
+	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights " + inSmall + namesakes + " " + inLarge + authors},
 	LateOpen:        {"hello", Then, "get " + history, "activity", "get " + ofPerson + " " + ofRoom, "read"},
 	LateReconnect:   {"hello", Then, "get " + history, "activity", "get " + ofPerson + " " + ofRoom, "read"},
 	Switch:          {"watch", "get " + history + " " + ofRoom, Then, "read"},
@@ -132,37 +121,4 @@ var Current = Traffic{
 // with the next request. It begins with that after the first get of FirstOpen.
 func Revalidates(path string) bool {
 	return !strings.HasPrefix(path, "/search") && !strings.Contains(path, "before=")
-}
-
-// Released is the traffic of the page before it could watch, as recorded from commit b0c9ff5f.
-var Released = Traffic{
-	FirstOpen:       releasedOpening("GET /me", "GET /rooms/{room}", "GET "+newest),
-	SecondOpen:      releasedOpening(),
-	Reconnect:       releasedConnection(),
-	Switch:          {"GET /me/rights", "GET /rooms/{room}/rights", "GET /rooms/{room}/members?limit=200", "GET " + newest, "GET /rooms/{room}/pins", "GET /people?ids={shown}", Then, "read"},
-	Older:           {"GET " + newest + "&before={id}"},
-	Type:            {"typing"},
-	Post:            {"post", Then, "read"},
-	TypeReply:       {"signal"},
-	Reply:           {"post", Then, "PUT " + message + "/follow", "read", "read_thread", "activity"},
-	Edit:            {"PATCH " + message},
-	Thread:          {"GET " + message + "/replies", "GET " + message, "GET " + message + "/thread", Then, "read_thread", "activity", "GET " + message + "/thread"},
-	Search:          {"GET " + search},
-	React:           {"PUT " + message + "/reactions/{emoji}"},
-	Vote:            {"PUT " + message + "/poll/vote", Then, "GET " + message + "/poll"},
-	Status:          {"PATCH /me/profile", Then, "GET /people?ids={me}"},
-	Receive:         {"read"},
-	RefetchActivity: {"activity"},
-	RefetchPoll:     {"GET " + message + "/poll"},
-	RefetchProfile:  {"GET /people?ids={id}"},
-}
-
-func releasedConnection(more ...string) []string {
-	return append([]string{"hello", Then, "activity", "GET /me/rights", "GET /rooms/{room}/rights", "GET /rooms/{room}/members?limit=200",
-		"GET /me/categories", "GET /community", "GET /me/saved?limit=1", "GET /me/pause", "GET /emoji", "GET /groups"}, more...)
-}
-
-func releasedOpening(more ...string) []string {
-	return releasedConnection(append(more, "GET /rooms/{room}/pins", "GET /me/preferences", "GET /me/blocks", "GET /me/seen",
-		"GET /people?ids={shown}", "GET /rooms/{room}/rights", "read")...)
 }
