@@ -2,15 +2,11 @@ package node
 
 import (
 	"context"
-	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/lib/systemd"
 	"github.com/klatch-chat/klatch/internal/node/listen"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
@@ -26,16 +22,9 @@ func TestLongStart(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	dir, err := os.MkdirTemp("", "klatch") // a test's own directory may be too long for a socket
-	check(err)
-	defer os.RemoveAll(dir)
-	manager, err := net.ListenPacket("unixgram", filepath.Join(dir, "notify"))
-	check(err)
-	defer manager.Close()
-	n := &node{log: silent, basePath: "/chat", manager: &serviceManager{}}
-	n.manager.notifier, err = systemd.NewNotifier(func(string) string { return manager.LocalAddr().String() })
-	check(err)
-	defer n.manager.close()
+	manager, expectState := fakeManager(t)
+	n := &node{log: silent, basePath: "/chat", manager: manager}
+	var err error
 	n.public, err = listen.Open("--addr", "127.0.0.1:0")
 	check(err)
 	defer n.public.Stop(t.Context())
@@ -46,12 +35,7 @@ func TestLongStart(t *testing.T) {
 	}
 	n.longStart.reported = time.Now().Add(-longStartAfter)
 	n.storeProgress("threads")
-	check(manager.SetReadDeadline(time.Now().Add(time.Minute)))
-	said := make([]byte, 200)
-	size, _, err := manager.ReadFrom(said)
-	if got := string(said[:size]); err != nil || got != "EXTEND_TIMEOUT_USEC=300000000\nSTATUS=building indexes: threads" {
-		t.Errorf("the manager got %q, %v", got, err)
-	}
+	expectState("EXTEND_TIMEOUT_USEC=300000000\nSTATUS=building indexes: threads")
 	expect := func(path string, want int) {
 		t.Helper()
 		if got := nodetest.Call(t, "GET", n.public.URL()+path, "", nil, new(any)); got != want {

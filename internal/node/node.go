@@ -17,7 +17,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
-	"github.com/klatch-chat/klatch/internal/lib/systemd"
 	"github.com/klatch-chat/klatch/internal/node/listen"
 	"github.com/klatch-chat/klatch/storage/continuous"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
@@ -207,8 +206,7 @@ func (n *node) greeting(out io.Writer) string {
 	} else if n.members != nil && n.members.alone() {
 		b.WriteString("no other member found: this node serves alone. klatch admin invite add --admin prints a link for the first administrator, if the cluster has none\n")
 	}
-	f, _ := out.(*os.File)
-	if n.setup != "" && f != nil && systemd.LogsTo(os.Getenv, f) {
+	if n.setup != "" && isJournal(out) {
 		// Others may read the journal, and the first who uses the link becomes the administrator.
 		b.WriteString("there is no administrator yet: klatch admin invite add --admin prints a link for the first one\n")
 	} else if n.setup != "" {

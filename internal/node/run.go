@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -45,7 +44,7 @@ func Run(ctx context.Context, read func() (config.Config, config.Texts, error), 
 
 	n, err := openNode(opening, config, manager, log)
 	if err != nil {
-		return errors.Join(err, manager.close())
+		return err
 	}
 	debug.FreeOSMemory() // an idle node would keep the garbage of its start for minutes
 	n.hangups = hangups
@@ -53,7 +52,7 @@ func Run(ctx context.Context, read func() (config.Config, config.Texts, error), 
 	if opening.Err() == nil {
 		fmt.Fprint(out, n.greeting(out)) // in one write, because scripts wait for the first line and then read all
 	}
-	return errors.Join(n.run(signals), manager.close())
+	return n.run(signals)
 }
 
 func warnOfIgnoredFiles(c config.Config, log *slog.Logger) {

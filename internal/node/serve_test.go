@@ -11,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -86,17 +85,12 @@ func TestServe(t *testing.T) {
 	if n.setup == "" || !strings.Contains(n.greeting(io.Discard), n.public.URL()+"/#invite="+n.setup) {
 		t.Errorf("no link in the greeting:\n%s", n.greeting(io.Discard))
 	}
-	journal, err := os.Create(filepath.Join(t.TempDir(), "journal"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer journal.Close()
 	var s syscall.Stat_t
-	if err := syscall.Fstat(int(journal.Fd()), &s); err != nil {
+	if err := syscall.Fstat(syscall.Stdout, &s); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("JOURNAL_STREAM", fmt.Sprintf("%d:%d", s.Dev, s.Ino))
-	if text := n.greeting(journal); strings.Contains(text, n.setup) || !strings.Contains(text, "klatch admin invite add --admin") {
+	if text := n.greeting(os.Stdout); strings.Contains(text, n.setup) || !strings.Contains(text, "klatch admin invite add --admin") {
 		t.Errorf("in a service's log:\n%s", text)
 	}
 	ada, status := register(t, n, "ada", n.setup)

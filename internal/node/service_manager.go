@@ -1,18 +1,17 @@
 package node
 
 import (
-	"errors"
+	"context"
 	"fmt"
+	"io"
 	"log/slog"
-	"maps"
-	"net"
 	"os"
-	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"github.com/klatch-chat/klatch/internal/lib/systemd"
-	"github.com/klatch-chat/klatch/internal/node/listen"
+	"github.com/coreos/go-systemd/v22/daemon"
+	"github.com/coreos/go-systemd/v22/journal"
 )
 
 // serviceManager is systemd, or another service manager with its protocol, that started
@@ -20,9 +19,9 @@ import (
 // works without the manager.
 type serviceManager struct {
 	sockets  inherited
-	notifier *systemd.Notifier
-	interval time.Duration // of the watchdog; 0: none
-	unwatch  func()
+	notify   func(state string) error // nil if the manager has no NOTIFY_SOCKET
+	interval time.Duration            // of the watchdog; 0: none
+	unwatch  func()                   // nil without a watchdog
 
 	// Owned by the goroutine that waits for signals.
 	ticker   *time.Ticker // nil until the node runs
@@ -37,41 +36,84 @@ const (
 	readyWait = 10 * time.Second
 	// statusEvery is how often the node compares its readiness with what the manager shows.
 	statusEvery = time.Second
+	// notifyTimeout limits the wait for a manager that does not read.
+	notifyTimeout = time.Second
 )
 
 // openServiceManager reads what the manager expects, and takes the sockets that it has
 // opened.
-func openServiceManager() (m *serviceManager, err error) {
-	m = &serviceManager{unwatch: func() {}}
-	if m.interval, err = systemd.WatchdogInterval(os.Getenv, os.Getpid()); err != nil {
-		return nil, err
+func openServiceManager() (*serviceManager, error) {
+	interval, err := daemon.SdWatchdogEnabled(false)
+	if err != nil {
+		return nil, fmt.Errorf("read the service manager's watchdog: %w", err)
 	}
-	sockets, err := systemd.Listeners(os.Getenv, os.Getpid())
+	sockets, err := inheritSockets()
 	if err != nil {
 		return nil, err
 	}
-	if m.sockets, err = newInherited(sockets); err != nil {
-		return nil, err
+	m := &serviceManager{sockets: sockets, interval: interval}
+	if os.Getenv("NOTIFY_SOCKET") != "" {
+		m.notify = newNotifier()
 	}
-	m.notifier, err = systemd.NewNotifier(os.Getenv)
-	return m, err
+	return m, nil
 }
+
+// newNotifier returns a function that sends a state to the manager. daemon.SdNotify blocks while the
+// manager does not read, which must not keep the node from stopping. At most one call stays blocked.
+func newNotifier() func(state string) error {
+	sending := make(chan struct{}, 1)
+	return func(state string) error {
+		timeout := time.After(notifyTimeout)
+		select {
+		case sending <- struct{}{}:
+		case <-timeout:
+			return os.ErrDeadlineExceeded
+		}
+		sent := make(chan error, 1)
+		go func() {
+			_, err := daemon.SdNotify(false, state)
+			<-sending
+			sent <- err
+		}()
+		select {
+		case err := <-sent:
+			return err
+		case <-timeout:
+			return os.ErrDeadlineExceeded
+		}
+	}
+}
+
+// send sends the lines of one message (sd_notify(3)).
+func (m *serviceManager) send(log *slog.Logger, lines ...string) {
+	if m.notify == nil {
+		return
+	}
+	if err := m.notify(strings.Join(lines, "\n")); err != nil {
+		log.Warn("cannot notify the service manager", "state", lines[0], "err", err)
+	}
+}
+
+// statusLine sets the text that systemctl status shows.
+func statusLine(status string) string { return "STATUS=" + strings.ReplaceAll(status, "\n", " ") }
 
 func (m *serviceManager) starting(n *node, status string) {
 	if m != nil {
-		m.logError(n.log, m.notifier.Starting(status, startExtension))
+		m.send(n.log, fmt.Sprintf("EXTEND_TIMEOUT_USEC=%d", startExtension.Microseconds()), statusLine(status))
 	}
 }
 
 // running is called when the node has opened. The caller then calls report for each of the ticks.
 func (m *serviceManager) running(n *node) {
-	if m == nil || m.notifier == nil {
+	if m == nil || m.notify == nil {
 		return
 	}
 	m.ticker = time.NewTicker(statusEvery)
 	m.deadline = time.Now().Add(readyWait)
 	m.report(n, time.Now())
-	m.unwatch = m.notifier.Watch(m.interval, n.alive, n.log)
+	if m.interval > 0 {
+		m.unwatch = m.watch(n.log, n.alive)
+	}
 }
 
 func (m *serviceManager) ticks() <-chan time.Time {
@@ -86,11 +128,11 @@ func (m *serviceManager) report(n *node, now time.Time) {
 	status, ready := n.serviceStatus()
 	switch {
 	case !m.started && (ready || !now.Before(m.deadline)):
-		m.logError(n.log, m.notifier.Ready(status))
+		m.send(n.log, daemon.SdNotifyReady, statusLine(status))
 		m.started = true
 	case status == m.status:
 	case m.started:
-		m.logError(n.log, m.notifier.Status(status))
+		m.send(n.log, statusLine(status))
 	default:
 		m.starting(n, status)
 	}
@@ -110,81 +152,62 @@ func (m *serviceManager) reloading(n *node, reload func()) {
 		reload()
 		return
 	}
-	m.logError(n.log, m.notifier.Reloading())
+	m.send(n.log, daemon.SdNotifyReloading, strings.TrimSpace(daemon.SdNotifyMonotonicUsec()))
 	reload()
 	m.status, _ = n.serviceStatus()
 	m.started = true
-	m.logError(n.log, m.notifier.Ready(m.status))
+	m.send(n.log, daemon.SdNotifyReady, statusLine(m.status))
 }
 
+// watch notifies the watchdog at every half of its interval, if healthy succeeds within a quarter of it.
+// Otherwise the manager restarts the node. stop ends the goroutine and waits for it.
+func (m *serviceManager) watch(log *slog.Logger, healthy func(context.Context) error) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var worker sync.WaitGroup
+	worker.Go(func() {
+		beat := time.NewTicker(m.interval / 2)
+		defer beat.Stop()
+		for {
+			select {
+			case <-beat.C:
+			case <-ctx.Done():
+				return
+			}
+			check, endCheck := context.WithTimeout(ctx, m.interval/4)
+			err := healthy(check)
+			endCheck()
+			if err == nil {
+				m.send(log, daemon.SdNotifyWatchdog)
+			} else if ctx.Err() == nil {
+				log.Error("watchdog check failed: the service manager will restart this node", "err", err)
+			}
+		}
+	})
+	return func() {
+		cancel()
+		worker.Wait()
+	}
+}
+
+// stopping undoes running, and tells the manager that the node drains.
 func (m *serviceManager) stopping(n *node) {
-	if m != nil {
-		m.unwatch()
-		m.logError(n.log, m.notifier.Stopping())
-	}
-}
-
-func (m *serviceManager) logError(log *slog.Logger, err error) {
-	if err != nil {
-		log.Warn("cannot notify the service manager", "err", err)
-	}
-}
-
-func (m *serviceManager) close() error {
 	if m == nil {
-		return nil
+		return
 	}
 	if m.ticker != nil {
 		m.ticker.Stop()
 	}
-	return m.notifier.Close()
+	if m.unwatch != nil {
+		m.unwatch()
+	}
+	m.send(n.log, daemon.SdNotifyStopping, statusLine("draining"))
 }
 
-// The names of sockets that the manager may open (FileDescriptorName= in the socket unit).
-const (
-	publicSocket = "public"
-	opsSocket    = "ops"
-)
-
-// inherited are sockets that the service manager has opened, by name.
-type inherited map[string]*net.TCPListener
-
-// newInherited takes a single socket as the public one whatever its name is, because the
-// default name is that of the unit.
-func newInherited(sockets map[string]net.Listener) (inherited, error) {
-	if len(sockets) == 0 {
-		return nil, nil
+// isJournal reports whether systemd's journal keeps what is written to out.
+func isJournal(out io.Writer) bool {
+	if out != os.Stdout {
+		return false
 	}
-	taken := inherited{}
-	var errs []error
-	for name, l := range sockets {
-		if len(sockets) == 1 && name != opsSocket {
-			name = publicSocket
-		}
-		tcp, ok := l.(*net.TCPListener)
-		switch {
-		case name != publicSocket && name != opsSocket:
-			errs = append(errs, fmt.Errorf("the service manager's socket %q: write FileDescriptorName=%s or %s", name, publicSocket, opsSocket))
-		case !ok:
-			errs = append(errs, fmt.Errorf("the service manager's socket %q is not a TCP socket", name))
-		default:
-			taken[name] = tcp
-		}
-	}
-	if len(errs) == 0 {
-		return taken, nil
-	}
-	for l := range maps.Values(sockets) {
-		_ = l.Close()
-	}
-	slices.SortFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
-	return nil, errors.Join(errs...)
-}
-
-// listen returns the inherited socket of a name. If there is none, it opens the address.
-func (m *serviceManager) listen(name, flag, addr string) (*listen.Listener, error) {
-	if m != nil && m.sockets[name] != nil {
-		return listen.On(m.sockets[name]), nil
-	}
-	return listen.Open(flag, addr)
+	is, _ := journal.StdoutIsJournalStream() // a malformed JOURNAL_STREAM is not from systemd
+	return is
 }

@@ -92,7 +92,7 @@ var loggedMethods = map[string]int{"Warn": 0, "Error": 0, "WarnContext": 1, "Err
 func loggedLines(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
-	for _, dir := range []string{".", "../lib/jwks", "../lib/oidc", "../lib/systemd", "../../cli", "../../engine", "../../storage", "../../cluster", "../../internal/features"} {
+	for _, dir := range []string{".", "../lib/jwks", "../lib/oidc", "../../cli", "../../engine", "../../storage", "../../cluster", "../../internal/features"} {
 		err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() && (d.Name() == "testdata" || d.Name() == "client") {
 				if err == nil {
