@@ -14,7 +14,8 @@
 //
 // The key determines which algorithms it may verify, not the token: RS256 to PS512 for an
 // RSA key, ES256 for a P-256 key, ES384 for a P-384 key, EdDSA for an Ed25519 key (RFC
-// 7518, RFC 8037), and only one of them if the key has an alg. Symmetric keys are ignored.
+// 7518, RFC 8037), and only one of them if the key has an alg. Symmetric and private
+// keys are ignored.
 //
 // We do not use github.com/MicahParks/keyfunc: its fetches have no limit in bytes, ignore
 // Cache-Control, and cannot be waited for when they end.

@@ -6,13 +6,14 @@ import (
 	"crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rsa"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"math/big"
+	"math"
 	"slices"
 
+	"github.com/go-jose/go-jose/v4"
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Algorithms are all that a key can verify here (RFC 7518, 3.1; RFC 8037, 3.1).
@@ -27,6 +28,9 @@ const (
 	maxRSA = 8192
 )
 
+// go-jose refuses RSA keys above 4096 bits, and has one limit for the whole process.
+func init() { jose.MaxRSAModulusBits = max(jose.MaxRSAModulusBits, maxRSA) }
+
 // key is a public key with the algorithms that it may verify.
 type key struct {
 	id         string
@@ -35,20 +39,6 @@ type key struct {
 }
 
 func (k *key) verifies(algorithm string) bool { return slices.Contains(k.algorithms, algorithm) }
-
-// jwk is a key in JSON (RFC 7517, 4).
-type jwk struct {
-	Type       string   `json:"kty"`
-	ID         string   `json:"kid"`
-	Use        string   `json:"use"`
-	Operations []string `json:"key_ops"`
-	Algorithm  string   `json:"alg"`
-	N          string   `json:"n"`
-	E          string   `json:"e"`
-	Curve      string   `json:"crv"`
-	X          string   `json:"x"`
-	Y          string   `json:"y"`
-}
 
 var (
 	errKey      = errors.New("unsupported key")
@@ -60,7 +50,7 @@ var (
 // but returns an error if no others are left.
 func parseSet(data []byte) (keys []key, err error) {
 	var set struct {
-		Keys []jwk `json:"keys"`
+		Keys []jsontext.Value `json:"keys"`
 	}
 	if err := json.Unmarshal(data, &set); err != nil {
 		return nil, fmt.Errorf("read the JWK Set: %w", err)
@@ -68,8 +58,8 @@ func parseSet(data []byte) (keys []key, err error) {
 	if len(set.Keys) > maxKeys {
 		return nil, errTooMany
 	}
-	for i := range set.Keys {
-		if k, err := set.Keys[i].key(); err == nil {
+	for _, text := range set.Keys {
+		if k, err := parseKey(text); err == nil {
 			keys = append(keys, k)
 		}
 	}
@@ -79,86 +69,65 @@ func parseSet(data []byte) (keys []key, err error) {
 	return keys, nil
 }
 
-func (j *jwk) key() (k key, err error) {
-	if j.Use != "" && j.Use != "sig" || j.Operations != nil && !slices.Contains(j.Operations, "verify") {
+// parseKey reads a public key for signatures (RFC 7517, 4).
+func parseKey(text jsontext.Value) (key, error) {
+	var members map[string]any
+	if err := json.Unmarshal(text, &members); err != nil {
+		return key{}, err
+	}
+	if members["d"] != nil { // a private key: anybody who can fetch the set could sign tokens
 		return key{}, errKey
 	}
-	k.id = j.ID
-	switch j.Type {
-	case "RSA":
-		k.algorithms = Algorithms[:6]
-		k.public, err = j.rsa()
-	case "EC":
-		k.algorithms, k.public, err = j.ec()
-	case "OKP":
-		k.algorithms = []string{"EdDSA"}
-		k.public, err = j.ed25519()
-	default:
-		err = errKey
-	}
-	if err == nil && j.Algorithm != "" {
-		if !k.verifies(j.Algorithm) {
+	if members["key_ops"] != nil { // go-jose does not read it
+		operations, _ := members["key_ops"].([]any)
+		if !slices.Contains(operations, "verify") {
 			return key{}, errKey
 		}
-		k.algorithms = []string{j.Algorithm}
 	}
-	return k, err
-}
-
-func (j *jwk) rsa() (*rsa.PublicKey, error) {
-	n, e := number(j.N), number(j.E)
-	if n == nil || n.BitLen() < minRSA || n.BitLen() > maxRSA || e == nil || e.BitLen() > 31 {
-		return nil, errKey
+	// Certificates are not used here, and go-jose would refuse the key for a malformed one.
+	for _, name := range []string{"x5c", "x5t", "x5t#S256", "x5u"} {
+		delete(members, name)
 	}
-	public := &rsa.PublicKey{N: n, E: int(e.Int64())}
-	if n.Bit(0) == 0 || public.E < 3 || public.E%2 == 0 {
-		return nil, errKey
-	}
-	return public, nil
-}
-
-func (j *jwk) ec() (algorithms []string, public *ecdsa.PublicKey, err error) {
-	var curve elliptic.Curve
-	switch j.Curve {
-	case "P-256":
-		curve, algorithms = elliptic.P256(), []string{"ES256"}
-	case "P-384":
-		curve, algorithms = elliptic.P384(), []string{"ES384"}
-	default:
-		return nil, nil, errKey
-	}
-	size := curve.Params().BitSize / 8
-	x, y := decoded(j.X), decoded(j.Y)
-	if len(x) != size || len(y) != size {
-		return nil, nil, errKey
-	}
-	const uncompressed = 4 // SEC 1, 2.3.3
-	public, err = ecdsa.ParseUncompressedPublicKey(curve, append(append([]byte{uncompressed}, x...), y...))
-	return algorithms, public, err
-}
-
-func (j *jwk) ed25519() (ed25519.PublicKey, error) {
-	x := decoded(j.X)
-	if j.Curve != "Ed25519" || len(x) != ed25519.PublicKeySize {
-		return nil, errKey
-	}
-	return x, nil
-}
-
-// decoded reads base64url without padding (RFC 7515, 2). It returns nil for anything else.
-func decoded(text string) []byte {
-	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
+	text, err := json.Marshal(members)
 	if err != nil {
-		return nil
+		return key{}, err
 	}
-	return b
+	var jwk jose.JSONWebKey
+	if err := jwk.UnmarshalJSON(text); err != nil {
+		return key{}, err
+	}
+
+	k := key{id: jwk.KeyID, algorithms: algorithmsOf(jwk.Key), public: jwk.Key}
+	if len(k.algorithms) == 0 || jwk.Use != "" && jwk.Use != "sig" {
+		return key{}, errKey
+	}
+	if jwk.Algorithm != "" {
+		if !k.verifies(jwk.Algorithm) {
+			return key{}, errKey
+		}
+		k.algorithms = []string{jwk.Algorithm}
+	}
+	return k, nil
 }
 
-// number reads a Base64urlUInt (RFC 7518, 2). It returns nil for anything else.
-func number(text string) *big.Int {
-	b := decoded(text)
-	if len(b) == 0 || len(b) > maxRSA/8+1 {
-		return nil
+// algorithmsOf returns the algorithms that a key can verify: none if it is weak, or of another type.
+func algorithmsOf(public crypto.PublicKey) []string {
+	switch k := public.(type) {
+	case *rsa.PublicKey:
+		sized := k.N.BitLen() >= minRSA && k.N.BitLen() <= maxRSA
+		valid := k.N.Bit(0) == 1 && k.E >= 3 && k.E <= math.MaxInt32 && k.E%2 == 1
+		if sized && valid {
+			return Algorithms[:6]
+		}
+	case *ecdsa.PublicKey:
+		switch k.Curve {
+		case elliptic.P256():
+			return []string{"ES256"}
+		case elliptic.P384():
+			return []string{"ES384"}
+		}
+	case ed25519.PublicKey:
+		return []string{"EdDSA"}
 	}
-	return new(big.Int).SetBytes(b)
+	return nil
 }

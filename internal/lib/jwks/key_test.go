@@ -15,13 +15,15 @@ func TestAlgorithmsOfKeys(t *testing.T) {
 		key  member
 		want []string
 	}{
-		"RSA":            {rsa, []string{"RS256", "RS384", "RS512", "PS256", "PS384", "PS512"}},
-		"P-256":          {p256, []string{"ES256"}},
-		"P-384":          {p384, []string{"ES384"}},
-		"Ed25519":        {ed, []string{"EdDSA"}},
-		"RSA, for PS384": {with(rsa, "alg", "PS384"), []string{"PS384"}},
-		"for signatures": {with(with(p256, "use", "sig"), "key_ops", []string{"verify"}), []string{"ES256"}},
-		"with more":      {with(p256, "x5t", []int{1}), []string{"ES256"}},
+		"RSA":               {rsa, []string{"RS256", "RS384", "RS512", "PS256", "PS384", "PS512"}},
+		"P-256":             {p256, []string{"ES256"}},
+		"P-384":             {p384, []string{"ES384"}},
+		"Ed25519":           {ed, []string{"EdDSA"}},
+		"RSA, for PS384":    {with(rsa, "alg", "PS384"), []string{"PS384"}},
+		"for signatures":    {with(with(p256, "use", "sig"), "key_ops", []string{"verify"}), []string{"ES256"}},
+		"RSA of 8192 bits":  {with(with(rsa, "n", b64(bytes.Repeat([]byte{0xFF}, 1024))), "alg", "RS256"), []string{"RS256"}},
+		"padded thumbprint": {with(with(p256, "x5t", "AQ=="), "x5c", []string{"?"}), []string{"ES256"}},
+		"with more":         {with(p256, "x5t", []int{1}), []string{"ES256"}},
 	} {
 		keys, err := parseSet(set(c.key))
 		if err != nil || len(keys) != 1 || !slices.Equal(keys[0].algorithms, c.want) || keys[0].id != "k" {
@@ -38,6 +40,9 @@ func TestKeysOfNoUse(t *testing.T) {
 	rsa, p256, ed := written("k", rsaKey().Public()), written("k", p256Key().Public()), written("k", edwardKey().Public())
 	for name, bad := range map[string]member{
 		"symmetric":               {"kty": "oct", "k": "c2VjcmV0"},
+		"private":                 with(ed, "d", b64(bytes.Repeat([]byte{1}, 32))),
+		"unknown type":            {"kty": "new", "n": 1},
+		"a number for an id":      with(p256, "kid", 1),
 		"no type":                 {"kid": "k"},
 		"for encryption":          with(p256, "use", "enc"),
 		"for signing":             with(p256, "key_ops", []string{"sign"}),
