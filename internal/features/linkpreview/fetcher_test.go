@@ -74,6 +74,8 @@ func openSite(t *testing.T) *site {
 		"/late-type":    {"text/html", strings.Repeat(" ", 2000) + "<meta http-equiv=Content-Type content='text/html; charset=sjis'><title>\x93\xfa\x96\x7b</title>"},
 		"/stray-byte":   {"text/html", "<title>Café</title><p>\xa9</p>"},
 		"/old-bytes":    {"text/html", "<title>Caf\xe9</title>"},
+		"/meta-latin1":  {"text/html", "<meta charset=iso-8859-1><title>Caf\xe9</title>"},
+		"/mislabelled":  {"text/html; charset=utf-8", "<title>Tea</title><meta name=description content='Caf\xe9'>"},
 		"/twice":        {"text/html", "<title>Tom &amp;amp; Jo&amp;#39;s ?a&amp;copy=1</title>"},
 		"/twitter":      {"text/html", "<title>Card</title><meta name=twitter:image:src content=/tea/cup.png>"},
 		"/refresh":      {"text/html", `<title>Wait</title><meta http-equiv=Refresh content="0; URL='tea/og'">`},
@@ -140,7 +142,8 @@ func TestPages(t *testing.T) {
 		"/tea/og": full + "|jpeg 320x168", "/moved": full + "|jpeg 320x168", "/no-image": full, "/tea/cup.png": "cup.png|||jpeg 320x168",
 		"/title": "Only a title", "/latin1": "Café", "/shift-jis": "日本", "/undeclared": "Чай", "/endless": "Endless",
 		"/untitled": "", "/zip": "", "/loop": "", "/missing": "",
-		"/late-charset": "Чай", "/late-type": "日本", "/stray-byte": "Café", "/old-bytes": "Café", "/twice": "Tom & Jo's ?a&copy=1",
+		"/late-charset": "", "/late-type": "", "/stray-byte": "Café", "/old-bytes": "", "/meta-latin1": "Café", "/mislabelled": "Tea",
+		"/twice":   "Tom & Jo's ?a&copy=1",
 		"/twitter": "Card|||jpeg 320x168", "/gzip": "Packed",
 		"/refresh": full + "|jpeg 320x168", "/refresh-late": "News", "/refresh-self": "Live", "/refresh-app": "App", "/ping": "",
 	} {

@@ -135,14 +135,14 @@ func parsePage(body []byte, contentType string) (head pageHead) {
 		case t.Data == "svg": // it has titles of its own
 			afterSVG = true
 		case t.Data == "title" && title == "" && !afterSVG && z.Next() == html.TextToken:
-			title = string(z.Text())
+			title = readable(string(z.Text()))
 		case t.Data == "meta" && strings.EqualFold(attribute(t, "http-equiv"), "refresh"):
 			if m := promptRefresh.FindStringSubmatch(attribute(t, "content")); m != nil {
 				head.refresh = cmp.Or(head.refresh, m[1])
 			}
 		case t.Data == "meta":
 			name := strings.ToLower(cmp.Or(attribute(t, "property"), attribute(t, "name")))
-			meta[name] = cmp.Or(meta[name], attribute(t, "content"))
+			meta[name] = cmp.Or(meta[name], readable(attribute(t, "content")))
 		}
 	}
 	if card := cmp.Or(meta["og:title"], meta["twitter:title"]); card != "" {
