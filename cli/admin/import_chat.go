@@ -195,6 +195,8 @@ func (r chatResult) failure() error {
 			}
 		case slack.Unreadable:
 			ofExport = append(ofExport, fmt.Errorf("%d messages are in folders whose names cannot be read: use the zip as Slack made it, or rename the folders after their channels", p.Count))
+		case record.NotUTF8:
+			ofExport = append(ofExport, fmt.Errorf("%d of the records are not UTF-8 and lose characters, first at %s: use the export as it was downloaded, or save the file as UTF-8. If it is already imported, undo the import first", p.Count, terminal.Printable(p.Examples[0])))
 		case discord.ManyDeleted:
 			ofExport = append(ofExport, fmt.Errorf("%d messages are skipped because a newer export lacks them: check whether it was filtered or interrupted", p.Count))
 		case record.NotJSON, record.NotList, record.Truncated, record.DamagedRest:

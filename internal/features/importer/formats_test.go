@@ -219,16 +219,48 @@ func TestForwardsEditsAndPurposes(t *testing.T) {
 	}
 }
 
-func TestZipsOfWindows(t *testing.T) {
+// TestGarbledFolders imports zips whose names are in code pages of Windows, or were unpacked as one.
+func TestGarbledFolders(t *testing.T) {
 	s := newSite(t)
-	for name, folder := range map[string]string{"søg": "s\x9bg", "общий": "\xae\xa1\xe9\xa8\xa9", "表示": "\x95\x5c\x8e\xa6", "予定表": "\x97\x5c\x92\xe8\x95\x5c", "开发": "\xbf\xaa\xb7\xa2", "模式": "\xc4\xa3\xca\xbd"} {
-		r := s.load(zipped{
-			"desktop.ini": "", "export/channels.json": fmt.Sprintf(`[{"id":"C%x","name":%[1]q}]`, name),
-			"export/" + folder + "/2020-01-01.json": `[{"ts":"1","user":"U1","text":"a"}]`,
-		})
-		if r.count(record.KindMessage).Imported != 1 {
-			t.Errorf("%s is lost: %v", name, r.problems)
+	for name, folder := range map[string]string{
+		"søg": "s\x9bg", "общий": "\xae\xa1\xe9\xa8\xa9", "予定表": "\x97\x5c\x92\xe8\x95\x5c", "表a": "\x95\x5ca", "模式": "\xc4\xa3\xca\xbd", "開発": "ΘûïτÖ║",
+	} {
+		export := func(folder string) zipped {
+			return zipped{
+				"desktop.ini": "", "export/channels.json": fmt.Sprintf(`[{"id":"C%x","name":%[1]q},{"id":"C1","name":"a"}]`, name),
+				"export/" + folder + "/2020-01-01.json": `[{"ts":"1","user":"U1","text":"a"}]`,
+			}
 		}
+		r := s.load(export(folder))
+		wantProblem(t, r, slack.Unreadable, 1)
+		wantCount(t, r, record.KindMessage, Count{Skipped: 1})
+		wantCount(t, s.load(export(name)), record.KindMessage, Count{Imported: 1}) // the remedy
+	}
+}
+
+func TestInvalidUTF8IsReported(t *testing.T) {
+	for format, export := range map[string]func(text string) zipped{
+		"Slack": func(text string) zipped { return slackWith(`"user":"U1","text":"` + text + `"`) },
+		"Mattermost": func(text string) zipped {
+			return zipped{"import.jsonl": `{"type":"version","version":1}
+				{"type":"channel","channel":{"team":"t","name":"general","type":"O"}}
+				{"type":"post","post":{"team":"t","channel":"general","user":"ada","create_at":1600000000000,"message":"` + text + `"}}`}
+		},
+		"Discord": func(text string) zipped {
+			return zipped{"general.json": `{"guild":{"id":"1"},"channel":{"id":"2","type":"GuildTextChat","name":"general"},"messages":[
+				{"id":"3","type":"Default","timestamp":"2020-01-01T00:00:00Z","author":{"id":"4","name":"ada"},"content":"` + text + `"}]}`}
+		},
+	} {
+		t.Run(format, func(t *testing.T) {
+			r := newSite(t).load(export("caf\xe9"))
+			wantProblem(t, r, record.NotUTF8, 1)
+			wantCount(t, r, record.KindMessage, Count{Imported: 1})
+			// An escaped half of a surrogate pair is not the fault of the file's encoding.
+			r = newSite(t).load(export(`café \ud83d`))
+			if slices.ContainsFunc(r.Problems, func(p *Problem) bool { return p.Reason == record.NotUTF8 }) {
+				t.Errorf("valid text is reported: %v", r.problems)
+			}
+		})
 	}
 }
 

@@ -180,21 +180,17 @@ func (l limits) check(files []*zip.File, zipSize uint64) error {
 }
 
 // withSlashes replaces the backslashes that separate folders. In Japanese and Chinese code pages that byte is
-// also the second of some characters.
+// also the second of some characters, and the rest of such a name must not pass for another folder.
 func withSlashes(name string) string {
-	if all := strings.ReplaceAll(name, `\`, "/"); utf8.ValidString(name) || !strings.Contains(name, "/") || !local(all) {
-		return all
+	all := strings.ReplaceAll(name, `\`, "/")
+	if !utf8.ValidString(name) && strings.Contains(name, "/") && local(all) {
+		return name
 	}
-	b := []byte(name)
-	for i, c := range b {
-		if c == '\\' && (i == 0 || b[i-1] < utf8.RuneSelf) {
-			b[i] = '/'
-		}
-	}
-	return string(b)
+	return all
 }
 
-// decodeName ignores the UTF-8 flag, which many programs fail to set. Other names are in code page 437.
+// decodeName reads the two encodings of the format: UTF-8 and code page 437 (APPNOTE.TXT, appendix D).
+// It ignores the flag for UTF-8, which Slack does not set.
 func decodeName(name string) string {
 	if !utf8.ValidString(name) {
 		name, _ = charmap.CodePage437.NewDecoder().String(name) // every byte has a character

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"strconv"
 	"time"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -172,7 +173,7 @@ func (f *file) each(ctx context.Context, use func(record.Place, *message) error,
 		f.in.N = maxRecord
 		text, err := f.decoder.ReadValue()
 		at := record.Place{File: f.name, Line: 1 + f.lines - bytes.Count(f.decoder.UnreadBuffer(), newline) - bytes.Count(text, newline)}
-		var m message
+		m := message{notUTF8: !utf8.Valid(text)}
 		switch {
 		case f.err != nil:
 			return f.err

@@ -37,6 +37,8 @@ type message struct {
 		Count int    `json:"count"`
 		Users []user `json:"users"` // older versions have none
 	} `json:"reactions"`
+
+	notUTF8 bool // the file has invalid bytes in it
 }
 
 type content struct {
@@ -115,6 +117,11 @@ func (r *reader) sendMessages(h *header) error {
 	}
 	defer f.Close()
 	return f.each(r.ctx, func(at record.Place, m *message) error {
+		if m.notUTF8 {
+			if err := r.sink.Skip(at, record.KindOther, record.NotUTF8, ""); err != nil {
+				return err
+			}
+		}
 		if err := r.sendEmoji(at, m); err != nil {
 			return err
 		}

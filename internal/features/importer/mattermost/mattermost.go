@@ -24,6 +24,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -196,6 +197,11 @@ func (r *reader) survey(at record.Place, text []byte) error {
 			detail = fmt.Sprintf("at byte %d", syntax.Offset)
 		}
 		return r.sink.Skip(at, record.KindOther, record.NotJSON, detail)
+	}
+	if !utf8.Valid(text) {
+		if err := r.sink.Skip(at, record.KindOther, record.NotUTF8, ""); err != nil {
+			return err
+		}
 	}
 	if wrongType != "" {
 		if err := r.sink.Skip(at, record.KindOther, "is a field of the wrong type", wrongType); err != nil {

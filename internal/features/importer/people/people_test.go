@@ -12,7 +12,6 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 )
 
@@ -42,18 +41,16 @@ func TestReadAsSpreadsheetsSave(t *testing.T) {
 		text string
 		line int
 	}{
-		"plain":        {plain, 2},
-		"semicolons":   {bom + strings.NewReplacer(",", ";", "\n", "\r\n").Replace(plain), 2},
-		"tabs and CR":  {strings.NewReplacer(",", "\t", "\n", "\r").Replace(plain), 2},
-		"sep":          {"sep=:\n" + strings.ReplaceAll(plain, ",", ":"), 3},
-		"UTF-16LE":     {encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)), 2},
-		"UTF-16BE":     {encode(unicode.UTF16(unicode.BigEndian, unicode.UseBOM)), 2},
-		"UTF-16 bare":  {encode(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)), 2},
-		"Windows-1252": {encode(charmap.Windows1252), 2},
-		"title":        {"\"Our people; by id,,,\n,,,\n\n" + plain + ",,,\n\n", 5},
-		"columns":      {"; Account ;Notes;NAME;\"ID\"\n; @zoe ;\"two\nlines\"; \"Zoë\";U1\u00a0\n;;5\" tall;Al;U2", 2},
-		"short rows":   {"id,name,account\nU1,Zoë,zoe,,\nU2,Al\n", 2},
-		"repeated":     {plain + "u1,Zoë,,ZOE\n", 2},
+		"plain":       {plain, 2},
+		"semicolons":  {bom + strings.NewReplacer(",", ";", "\n", "\r\n").Replace(plain), 2},
+		"tabs and CR": {strings.NewReplacer(",", "\t", "\n", "\r").Replace(plain), 2},
+		"sep":         {"sep=:\n" + strings.ReplaceAll(plain, ",", ":"), 3},
+		"UTF-16LE":    {encode(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)), 2},
+		"UTF-16BE":    {encode(unicode.UTF16(unicode.BigEndian, unicode.UseBOM)), 2},
+		"title":       {"\"Our people; by id,,,\n,,,\n\n" + plain + ",,,\n\n", 5},
+		"columns":     {"; Account ;Notes;NAME;\"ID\"\n; @zoe ;\"two\nlines\"; \"Zoë\";U1\u00a0\n;;5\" tall;Al;U2", 2},
+		"short rows":  {"id,name,account\nU1,Zoë,zoe,,\nU2,Al\n", 2},
+		"repeated":    {plain + "u1,Zoë,,ZOE\n", 2},
 	} {
 		rows, err := Read(strings.NewReader(c.text))
 		if err != nil || len(rows) != 2 || rows[0] != (Row{ID: "U1", Name: "Zoë", Account: "zoe", Line: c.line}) ||
@@ -65,16 +62,19 @@ func TestReadAsSpreadsheetsSave(t *testing.T) {
 
 func TestReadErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                "no header row",
-		"People\nid;name\n":               "line 2: the column account is missing",
-		"name,account\n":                  "line 1: the column id is missing",
-		"id,account,Account\n":            "line 1: two columns",
-		"id,account\nU1,a\n\nu1,b\n":      `line 4: the id "u1" has the account "b" here, and "a" in line 2`,
-		"id,account\n,a\n":                `line 2: the account "a" has no id`,
-		"id,name,account\nU1,Li, Al,al\n": "line 2 has more cells",
-		"id,account\nU1,\"a\nU2,b\n":      "line 2: a quotation mark",
-		"PK\x03\x04":                      "save it as CSV",
-		strings.Repeat("a", maxSize+1):    "limit of 64 MiB",
+		"":                                      "no header row",
+		"People\nid;name\n":                     "line 2: the column account is missing",
+		"name,account\n":                        "line 1: the column id is missing",
+		"id,account,Account\n":                  "line 1: two columns",
+		"id,account\nU1,a\n\nu1,b\n":            `line 4: the id "u1" has the account "b" here, and "a" in line 2`,
+		"id,account\n,a\n":                      `line 2: the account "a" has no id`,
+		"id,name,account\nU1,Li, Al,al\n":       "line 2 has more cells",
+		"id,account\nU1,\"a\nU2,b\n":            "line 2: a quotation mark",
+		"id,name,account\rU1,Al,\rU2,Zo\xeb,\r": `line 3 is not UTF-8: save the file as "CSV UTF-8"`,
+		bom + "id,account\r\nU1,zo\xeb":         "line 2 is not UTF-8",
+		"i\x00d\x00,\x00":                       "line 1 is not UTF-8",
+		"PK\x03\x04":                            "save it as CSV",
+		strings.Repeat("a", maxSize+1):          "limit of 64 MiB",
 	} {
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: got %v, want %q", text, err, want)

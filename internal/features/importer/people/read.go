@@ -11,9 +11,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 const (
@@ -40,7 +39,7 @@ func read(r io.Reader, idColumn, required string) ([]Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := findTable(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), idColumn, required)
+	t, err := findTable(text, idColumn, required)
 	if err != nil {
 		return nil, err
 	}
@@ -68,22 +67,25 @@ func read(r io.Reader, idColumn, required string) ([]Row, error) {
 	}
 }
 
-// decode converts a file to UTF-8.
+// decode returns the text of a file, with \n for each line ending. The file is UTF-8, unless a byte order
+// mark says UTF-16, as in Excel's "Unicode text".
 func decode(b []byte) (string, error) {
-	has := func(prefix string) bool { return bytes.HasPrefix(b, []byte(prefix)) }
-	var from encoding.Encoding = unicode.UTF8
-	switch {
-	case has("PK\x03\x04"), has("\xd0\xcf\x11\xe0"):
+	if bytes.HasPrefix(b, []byte("PK\x03\x04")) || bytes.HasPrefix(b, []byte("\xd0\xcf\x11\xe0")) {
 		return "", errors.New("the file is a workbook (.xlsx, .ods or .xls): save it as CSV")
-	case has("\xff\xfe"), len(b) > 1 && b[0] != 0 && b[1] == 0:
-		from = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case has("\xfe\xff"), len(b) > 1 && b[0] == 0:
-		from = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
-	case !has(bom) && !utf8.Valid(b):
-		from = charmap.Windows1252
 	}
-	b, err := from.NewDecoder().Bytes(b)
-	return strings.TrimRight(strings.TrimLeft(string(b), bom), "\x1a"), err // DOS ends a file with Ctrl-Z
+	b, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
+	if err != nil {
+		return "", err
+	}
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(b))
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
+		if !utf8.ValidString(line) || strings.Contains(line, "\x00") { // UTF-16 without its mark has NULs
+			return "", fmt.Errorf(`line %d is not UTF-8: save the file as "CSV UTF-8"`, number)
+		}
+	}
+	return strings.TrimRight(strings.TrimLeft(text, bom), "\x1a"), nil // DOS ends a file with Ctrl-Z
 }
 
 // table is the rows below the header.

@@ -192,6 +192,9 @@ const (
 	DamagedRest = "is the rest of a truncated or damaged file"
 )
 
+// NotUTF8 is the reason for invalid bytes in a record. The record itself is imported, with U+FFFD in their place.
+const NotUTF8 = "is text that is not UTF-8"
+
 // SkipMessage reports a message that is not imported, with its reactions and files.
 func SkipMessage(s Sink, at Place, reason, detail string, reactions, files int) error {
 	err := s.Skip(at, KindMessage, reason, detail)

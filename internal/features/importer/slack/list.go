@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -23,6 +24,11 @@ var lenient = json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDu
 func readList[T any](r *reader, name string, kind record.Kind, use func(record.Place, *T) error) error {
 	v := new(T)
 	return r.eachElement(name, kind, func(at record.Place, text []byte) error {
+		if !utf8.Valid(text) {
+			if err := r.sink.Skip(at, record.KindOther, record.NotUTF8, ""); err != nil {
+				return err
+			}
+		}
 		*v = *new(T)
 		err := json.Unmarshal(text, v, lenient)
 		if err == nil {

@@ -5,10 +5,10 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/cases"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
@@ -60,7 +60,7 @@ type claim struct {
 
 type folder struct {
 	name     string
-	spelling string   // of its name, as folded returns it for its room
+	spelling string   // of its name, as folded returns it
 	days     []string // paths
 	room     *room
 	heldBack string // why it has no room
@@ -161,7 +161,7 @@ func (w *workspace) matchFolders() {
 		claims[folded(c.name)] = append(claims[folded(c.name)], c)
 	}
 	for _, f := range w.folders {
-		f.spelling = spelling(path.Base(f.name), claims)
+		f.spelling = folded(path.Base(f.name))
 		similar[f.spelling]++
 		exists[path.Base(f.name)] = true
 	}
@@ -186,11 +186,28 @@ func (w *workspace) matchFolders() {
 	w.reportUnreadable(claims, similar)
 }
 
+// Unreadable is the reason for the messages in a folder whose name an archiver has garbled. Slack's zips
+// lack the flag for UTF-8, and Windows writes names in a code page without saying which.
+const Unreadable = "is in a folder whose name has an unknown encoding"
+
+// reportUnreadable marks the folders that probably belong to a room which has none. folders counts them by spelling.
+func (w *workspace) reportUnreadable(claims map[string][]claim, folders map[string]int) {
+	if !slices.ContainsFunc(w.rooms, func(r *room) bool { return !isASCII(r.Name) && folders[folded(r.Name)]+folders[folded(r.Key)] == 0 }) {
+		return
+	}
+	for _, f := range w.folders {
+		// Slack puts the comments on a canvas into FC:id:title.
+		if name := path.Base(f.name); claims[f.spelling] == nil && !isASCII(name) && !strings.HasPrefix(name, "FC") {
+			f.heldBack = Unreadable
+		}
+	}
+}
+
+func isASCII(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
+}
+
 // folded returns what all spellings of a folder's name have in common.
 func folded(name string) string {
-	// Slack's archives lack the flag for UTF-8, so some tools unpack their names as code page 437.
-	if original, err := charmap.CodePage437.NewEncoder().String(norm.NFC.String(name)); err == nil && utf8.ValidString(original) {
-		name = original
-	}
 	return norm.NFKC.String(cases.Fold().String(norm.NFKC.String(name)))
 }

@@ -143,9 +143,7 @@ func TestFolders(t *testing.T) {
 	for _, c := range []struct{ name, public, private, folders, want string }{
 		{"half-width katakana", "ビデオ", "", "ﾋﾞﾃﾞｵ", "C"},
 		{"decomposed", "café", "", "Cafe\u0301", "C"},
-		{"code page 437", "開発", "", "ΘûïτÖ║", "C"},
-		{"unpacked as code page 866", "да", "", "╨┤╨░", "C"},
-		{"two rooms in two code pages", "ø", `{"id":"G","name":"ы"}`, "¢", ""},
+		{"unpacked as code page 437", "開発", "", "ΘûïτÖ║", ""},
 		{"by id", "a", `{"id":"G","name":"b"}`, "C G", "C G"},
 		{"named like a folder of files", "data", "", "data", "C"},
 		{"in no list", "a", "", "b", ""},
