@@ -12,7 +12,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/memberlist"
 
-	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -174,35 +173,6 @@ func TestSlowSnapshotIsGivenUp(t *testing.T) {
 		c.watchSnapshotLocked(time.Now().Add(11 * time.Second))
 		if l.ended() != givenUp || (c.snapshotTries == snapshotTries) != givenUp {
 			t.Errorf("at %d bytes a second: %v after %d tries", rate, l.fault, c.snapshotTries)
-		}
-	}
-}
-
-func TestOlderMembers(t *testing.T) {
-	t.Parallel()
-	n := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Level = 500 })
-	for i, peer := range []struct {
-		hello
-		older bool
-	}{
-		{hello{Version: "7221f90"}, true},
-		{hello{Version: "b0c9ff5f"}, true},
-		{hello{Version: "8188ec70", Formats: peering.Formats{Level: 1}}, true},
-		{hello{Version: "v0.10.0", Formats: n.cluster.formats()}, true},
-		{hello{Version: "v1.0.0-3-gabcdef0", Formats: n.cluster.formats()}, false},
-		{hello{Version: "v0.0.0-20270101000000-abcdef012345", Formats: n.cluster.formats()}, false},
-		{hello{Version: "abcdef0", Formats: peering.Formats{Level: 501}}, false},
-		{hello{Version: "(devel)", Formats: n.cluster.formats()}, false},
-	} {
-		h, id := peer.hello, engine.Origin(i+1)
-		h.Oldest, h.Newest, h.Origin, h.Position, h.Roster = 1, 1, id, "AQ", []memberRecord{{Origin: id, Version: 1}}
-		other := newInsider(t, n)
-		other.send(encodeFrame(frameHello, h))
-		eventually(t, "it is a member", func() bool { return len(n.cluster.Members()) == i+2 })
-		other.conn.Close()
-		eventually(t, "it has stopped", func() bool { return len(n.cluster.allLinks()) == 0 })
-		if m := n.cluster.Members()[i+1]; m.Older != peer.older {
-			t.Errorf("%s: %+v", h.Version, m)
 		}
 	}
 }

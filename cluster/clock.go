@@ -24,8 +24,7 @@ const newcomerEvents = 10
 
 var errClock = errors.New("its clock is too far ahead of this node's: synchronize the clocks")
 
-// checkTime returns an error if a peer's clock, or its newest event, is too far ahead. A peer
-// of an older version does not say what its newest event is (zero).
+// checkTime returns an error if a peer's clock, or its newest event, is too far ahead. Either may be zero.
 func (c *Cluster) checkTime(clock time.Time, newest engine.Stamp) error {
 	now := c.cfg.Now()
 	if c.engine.Newest().Time().Std().Sub(now) > maxAhead {

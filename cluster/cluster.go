@@ -136,7 +136,7 @@ func New(cfg Config) (*Cluster, error) {
 	if !c.writable() && c.expectsMembers() {
 		c.stale.Store(errFull)
 	}
-	c.transport, err = listen(transportConfig{Bind: cfg.Bind, Advertise: cfg.Advertise, Key: cfg.Key, Logger: cfg.Logger, Now: cfg.Now, Tunnels: cfg.Tunnels, Members: cfg.Join, AdmitsTunnel: c.admitsTunnel})
+	c.transport, err = listen(transportConfig{Bind: cfg.Bind, Advertise: cfg.Advertise, Key: cfg.Key, Logger: cfg.Logger, Now: cfg.Now, Tunnels: cfg.Tunnels, Members: cfg.Join, TunnelName: tunnelName(c.origin)})
 	if err != nil {
 		return nil, err
 	}

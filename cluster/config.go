@@ -78,7 +78,8 @@ type Config struct {
 	Format       func() int
 	NewestFormat int
 
-	// Level grows with the rules that the program enforces; default: 1. Members with a lower one are Older.
+	// Level grows with the rules that the program enforces; default: that of v0.7.0. Members with a lower
+	// one are Older, and those below the default are refused.
 	Level int
 
 	// RestoreAdvice is for an empty node that knows of a backup. If it is set, this node and the empty

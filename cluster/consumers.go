@@ -5,9 +5,9 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// Each node lists in its status the consumers that it offers to run; older versions list none. The
-// owner is chosen by rendezvous hashing among a node and its linked peers. So the node with the
-// highest rank always chooses itself, and the next one takes over as soon as that link ends.
+// Each node lists in its status the consumers that it offers to run. The owner is chosen by
+// rendezvous hashing among a node and its linked peers. So the node with the highest rank always
+// chooses itself, and the next one takes over as soon as that link ends.
 
 var _ engine.Elector = (*Cluster)(nil)
 

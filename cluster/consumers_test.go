@@ -76,7 +76,7 @@ func (n *node) awaitOwning() {
 	eventually(n.t, "the node runs the consumer", func() bool { return n.Engine.Stats().Consumers[0].Owner })
 }
 
-// The node with the highest rank has no consumer, like one of an older version.
+// The node with the highest rank has no consumer.
 func TestConsumerRunsOnOneNode(t *testing.T) {
 	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)

@@ -35,6 +35,7 @@
 //   - Users of a dead node are not shown as present. After a partition heals, all nodes agree
 //     within seconds.
 //   - Installations with no history in common do not merge, even with the same key.
+//   - A node has no link to a release before v0.7.0, and does not join a cluster through one.
 //   - A node has no link to a version that does not support its store's format, and sends it no event
 //     of that format.
 //   - A node refuses clients with a retryable error until it has joined and caught up, and while it
@@ -108,12 +109,12 @@
 // and its roster. Origins are random, so two nodes belong to one cluster exactly if their
 // lineages overlap (identity.go). Lineages only grow, and overlap from the first link on, so no
 // partition, restart, upgrade or downgrade splits a cluster. Backups and exports carry the
-// log, and with it the identity. The hello of every released version has position and roster.
+// log, and with it the identity.
 //
 // A probe reads a node's hello and makes no link. A node probes an address before it gossips
 // with it, and keeps an unknown node out of the member list until it has probed it. Each link
 // checks the lineage again before rosters, events or snapshots pass. A tunnel names the member
-// that it is for, which an older version neither does nor checks.
+// that it is for.
 //
 // # Joining
 //
@@ -146,11 +147,10 @@
 // A timeout after which a node that is behind serves: it would admit accounts that were disabled.
 // Waiting for a peer at every start: the last node of a cluster could not restart.
 //
-// A random cluster ID: the halves of a cluster that is partitioned during its upgrade would
-// choose two, and older versions and their backups have none. Only the common history could
-// settle those cases, and then the ID adds nothing. A label in memberlist, or keys derived
-// from an ID: older versions could not take part. A timeout after which empty nodes start a
-// cluster: they would sign out the users of a cluster that is only down.
+// A random cluster ID: existing directories and backups have none, and the halves of a partitioned
+// cluster would choose two. Only the common history could settle those cases, and then the ID adds
+// nothing. The same holds for a label in memberlist, or keys derived from an ID. A timeout after
+// which empty nodes start a cluster: they would sign out the users of a cluster that is only down.
 //
 // Events over memberlist: its reliable send dials a connection for each message, and its
 // packets hold 1,400 bytes. Nodes that push what they think others lack: with three nodes,

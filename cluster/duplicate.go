@@ -13,7 +13,7 @@ import (
 //   - A node that finds another with its ID probes it. If that one has links and it has none, it is the copy:
 //     it makes no links, and refuses clients.
 //   - A peer that sees a second run of a linked member marks it as a copy, once the linked run has proved
-//     that it is still alive. That covers older versions, and two nodes that cannot reach each other.
+//     that it is still alive. That covers two nodes that cannot reach each other.
 //
 // A member that has moved to another address meets neither rule, because its previous run has ended.
 

@@ -104,7 +104,7 @@ func TestCopyDoesNotReplaceItsMember(t *testing.T) {
 	})
 }
 
-// The copy of an older version, or one that cannot reach the member, does not know what it is.
+// A copy that cannot reach the member does not know what it is.
 func TestPeerRefusesAnUnawareCopy(t *testing.T) {
 	eachDialler(t, func(t *testing.T, s *copyScene) {
 		clone := s.open(s.copied, "127.0.0.1:0")

@@ -16,7 +16,7 @@ const (
 	floorEvery = 60 // seconds between two looks whether a new floor is due
 	// manyOrigins is when an operator should hear of it, long before maxMembers.
 	manyOrigins = 1000
-	// noFloor is what a node reports that has none. Versions without floors report 0.
+	// noFloor is what a node reports that has none. v0.7.0 reads 0 as a peer that cannot use floors.
 	noFloor = 1
 )
 
@@ -28,19 +28,12 @@ func (c *Cluster) newestFloor() uint64 {
 	return noFloor
 }
 
-// moveToFloor makes cursors relative to the newest floor if all peers have it, and to none if a
-// peer knows no floors.
+// moveToFloor makes cursors relative to the newest floor if all peers have it.
 func (c *Cluster) moveToFloor() {
-	newest := c.newestFloor()
-	to := newest
+	to := c.newestFloor()
 	for _, l := range c.allLinks() {
-		switch p := l.peerStatus.Load(); {
-		case p.Sent == 0:
-			return // it has not reported yet
-		case p.Floor == 0:
-			to = 0
-		case p.Floor != newest && to != 0:
-			to = c.store.Position().Floor()
+		if l.peerStatus.Load().Floor != to {
+			return
 		}
 	}
 	if to == noFloor {

@@ -93,21 +93,3 @@ func TestGoneNodes(t *testing.T) {
 		t.Errorf("after a restart: %v", err)
 	}
 }
-
-// TestReleasedNodeJoins: while a node is linked that knows no floors, cursors are such that it
-// reads them.
-func TestReleasedNodeJoins(t *testing.T) {
-	t.Parallel()
-	n := openNode(t, vfs.NewMem(), engine.DurableOne)
-	apply(t, n, written(t, n, 100, 1))
-	eventually(t, "short cursors", short(n))
-	old := newInsider(t, n)
-	old.hello()
-	old.send(encodeFrame(framePosition, status{Position: engine.Position{}.String(), Sent: time.Now().UnixMicro()}))
-	eventually(t, "a cursor for released nodes", func() bool {
-		p, err := engine.ParsePosition(n.Position().Cursor())
-		return err == nil && p.Equal(n.Position())
-	})
-	_ = old.conn.Close()
-	eventually(t, "short cursors again", short(n))
-}

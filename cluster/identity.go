@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -88,23 +89,14 @@ func newPeerInfo(h hello, p engine.Position) *peerInfo {
 	return &peerInfo{h, p, newLineage(h.Origin, p, h.Roster, h.Adopted), isEmpty(p)}
 }
 
-// undecided reports whether the node may still become part of any cluster. An empty node of an
-// older version does not say whether it has --join.
-func (p *peerInfo) undecided() bool {
-	return p.Phase == phaseSearching || p.Phase == phaseUnknown && p.empty
-}
+// undecided reports whether the node may still become part of any cluster.
+func (p *peerInfo) undecided() bool { return p.Phase == phaseSearching }
 
 // related reports whether a node belongs to this node's cluster.
 func (c *Cluster) related(p *peerInfo) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.lineageLocked().overlaps(p.lineage)
-}
-
-// admits reports whether a node that has made contact may be a member. An empty node of an
-// older version cannot adopt a lineage first.
-func (c *Cluster) admits(p *peerInfo) bool {
-	return c.related(p) || p.Phase == phaseUnknown && p.empty && !c.joining.Load()
 }
 
 // probe returns the hello of the node at an address, without making a link.
@@ -117,7 +109,7 @@ func (c *Cluster) probe(address string) (*peerInfo, error) {
 	}
 	l := newLink(c, conn, 0)
 	l.probing = true
-	if err := l.run(); l.info == nil || errors.Is(err, errOtherHistory) {
+	if err := l.run(); l.info == nil || errors.Is(err, errOtherHistory) || errors.Is(err, peering.ErrTooOld) {
 		return nil, err
 	}
 	return l.info, nil
@@ -129,7 +121,7 @@ func (l *link) identify(p *peerInfo) error {
 	l.info = p
 	if c.related(p) {
 		if err := c.checkHistory(p, l.net.RemoteAddr().String()); err != nil {
-			if l.probing && p.Phase != phaseUnknown {
+			if l.probing {
 				l.writeFrame(c.hello(0)) // so that both logs have the refusal
 			}
 			return err
@@ -138,13 +130,18 @@ func (l *link) identify(p *peerInfo) error {
 		c.noteAheadLocked(p.Origin, p.position)
 		c.mu.Unlock()
 	}
+	// After noteAheadLocked, so that a node which was upgraded alone does not serve data that it knows to be old.
+	if err := p.Formats.CheckRelease(); err != nil {
+		c.reportLink(p.Origin, l.net.RemoteAddr().String(), err)
+		return err
+	}
 	switch {
 	case l.probing:
-		if p.Phase != phaseUnknown && !c.mayAdopt() && !c.related(p) {
+		if !c.mayAdopt() && !c.related(p) {
 			l.writeFrame(c.hello(0)) // so that both logs have the refusal
 		}
 		return errProbed
-	case !c.admits(p):
+	case !c.related(p):
 		c.reportForeign(p, l.net.RemoteAddr().String())
 		return errForeign
 	case l.probed:
@@ -209,7 +206,7 @@ func (c *Cluster) verify(o engine.Origin, address string) {
 	case <-c.ctx.Done():
 		return
 	}
-	if err := c.contact(address, func(p *peerInfo) bool { return c.related(p) || p.Origin == o && c.admits(p) }); c.ctx.Err() == nil {
+	if err := c.contact(address); c.ctx.Err() == nil {
 		c.reportLink(o, address, err)
 	}
 	c.mu.Lock()
@@ -219,12 +216,12 @@ func (c *Cluster) verify(o engine.Origin, address string) {
 
 // contact probes an IP address and port, and exchanges member lists if the node there belongs
 // to this cluster.
-func (c *Cluster) contact(address string, belongs func(*peerInfo) bool) error {
+func (c *Cluster) contact(address string) error {
 	p, err := c.probe(address)
 	if err != nil {
 		return err
 	}
-	if !belongs(p) {
+	if !c.related(p) {
 		if p.undecided() {
 			return errUnverified
 		}
@@ -243,20 +240,5 @@ func (c *Cluster) contact(address string, belongs func(*peerInfo) bool) error {
 }
 
 // tunnelName is the TLS server name by which the dialler of a tunnel says which node it expects.
+// Another node may have taken over the address.
 func tunnelName(o engine.Origin) string { return "node-" + o.String() }
-
-// admitsTunnel reports whether a tunnel is meant for this node, and not for one that had its
-// address before. Older versions name no node, which is accepted while a member runs one.
-func (c *Cluster) admitsTunnel(name string) bool {
-	if name != "" {
-		return name == tunnelName(c.origin)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, m := range c.members {
-		if !m.meta.NamesTunnels {
-			return true
-		}
-	}
-	return false
-}

@@ -84,7 +84,7 @@ func TestOtherInstallationIsRefused(t *testing.T) {
 	if err := theirs.cluster.contactAll([]string{address}); !errors.Is(err, errForeign) {
 		t.Errorf("joining: %v", err)
 	}
-	_, _ = theirs.cluster.list.Join([]string{address}) // gossip without a probe, as older versions send it
+	_, _ = theirs.cluster.list.Join([]string{address}) // gossip without a probe
 	conn, err := theirs.cluster.transport.dialLink(t.Context(), address)
 	if err != nil {
 		t.Fatal(err)

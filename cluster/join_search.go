@@ -106,7 +106,7 @@ func chooseLineage(found map[string]*peerInfo, unanswered error) (lineage, error
 // contactAll exchanges member lists with the nodes of this cluster behind some names.
 func (c *Cluster) contactAll(names []string) error {
 	return c.eachAddress(names, func(address string) error {
-		err := c.contact(address, c.related)
+		err := c.contact(address)
 		if errors.Is(err, errForeign) || errors.Is(err, errUnverified) {
 			return fmt.Errorf("%s: %w", address, err)
 		}

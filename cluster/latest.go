@@ -18,9 +18,8 @@ func (c *Cluster) Latest(ctx context.Context) (p engine.Position, enough bool) {
 // Poll returns the positions of the peers that answer before the context ends, and the number of all
 // members, with this node. The engine decides by them whether it has a majority.
 //
-// It sends each linked peer a status that asks for one in
-// return. A status that echoes the time of ours was written after this call began. Older versions
-// ignore the request, but echo the time in the status that they send every second.
+// It sends each linked peer a status that asks for one in return. A status that echoes the time of
+// ours was written after this call began.
 func (c *Cluster) Poll(ctx context.Context) (answers []engine.Position, members int) {
 	asked, links := c.cfg.Now().UnixMicro(), c.allLinks()
 	for _, l := range links {

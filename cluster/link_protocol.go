@@ -12,8 +12,8 @@ import (
 // Two nodes that have proved the cluster key to each other (handshake.go) speak WebSocket
 // (RFC 6455) on that connection. Each frame is one binary message: a byte for its kind, then
 // the body. Bodies are CBOR maps with integer keys, except events and snapshot chunks. A node
-// ignores fields and kinds that it does not know, so that different minor versions work
-// together.
+// ignores fields and kinds that it does not know, so that two releases work together during a
+// rolling upgrade. It refuses a peer below peering.MinLevel.
 //
 //	hello {versions, origin, position, roster}  <->   the first frame of either side
 //	want {origin, after}                         ->   "stream me this origin's events after that seq"
@@ -27,8 +27,7 @@ import (
 //	                                            <-    chunks, then an empty one
 //
 // The dialler sends hello first, and the listener answers only a node of its cluster. On a
-// connection to probePath the listener sends hello first, as older versions always do, and no
-// link follows.
+// connection to probePath the listener sends hello first, and no link follows.
 //
 // maxFrame bounds the size of a frame, and window the bytes of events that are sent and not
 // acknowledged.
@@ -43,7 +42,6 @@ const linkPath, probePath = "/link", "/probe"
 type phase uint8
 
 const (
-	phaseUnknown   phase = 0 // an older version
 	phaseSearching phase = 1 // empty, and has found no cluster
 	phaseJoining   phase = 2 // has adopted a lineage, and waits for the events
 	phaseJoined    phase = 3

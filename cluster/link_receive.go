@@ -70,12 +70,10 @@ func (l *link) greet(body []byte) error {
 		return err
 	}
 	l.formats = h.Formats
-	if h.Clock != 0 {
-		l.cluster.clocks.Note(h.Origin, h.Clock, h.Ahead)
-		if err := l.cluster.checkTime(time.UnixMicro(h.Clock), h.Latest); err != nil {
-			l.cluster.reportLink(h.Origin, l.net.RemoteAddr().String(), err)
-			return err
-		}
+	l.cluster.clocks.Note(h.Origin, h.Clock, h.Ahead)
+	if err := l.cluster.checkTime(time.UnixMicro(h.Clock), h.Latest); err != nil {
+		l.cluster.reportLink(h.Origin, l.net.RemoteAddr().String(), err)
+		return err
 	}
 	l.greeted, l.peer, l.boot, l.version, l.since, l.helloPosition = true, h.Origin, h.Boot, h.Version, time.Now(), pos
 	l.peerStatus.Store(&peerStatus{position: pos, received: time.Now(), replaced: make(chan struct{})})
@@ -146,12 +144,10 @@ func (l *link) position(body []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w: position", errFrame)
 	}
-	if s.Sent != 0 {
-		l.cluster.clocks.Note(l.peer, s.Sent, s.Ahead)
-		if err := l.cluster.checkTime(time.UnixMicro(s.Sent), 0); err != nil {
-			l.cluster.reportLink(l.peer, l.net.RemoteAddr().String(), err)
-			return err
-		}
+	l.cluster.clocks.Note(l.peer, s.Sent, s.Ahead)
+	if err := l.cluster.checkTime(time.UnixMicro(s.Sent), 0); err != nil {
+		l.cluster.reportLink(l.peer, l.net.RemoteAddr().String(), err)
+		return err
 	}
 	p := &peerStatus{status: s, position: pos, received: time.Now(), replaced: make(chan struct{})}
 	if old := l.peerStatus.Load(); old != nil {
@@ -173,7 +169,7 @@ func (l *link) position(body []byte) error {
 	if at := l.replanAt.Load(); at != 0 && s.Echo >= at && l.replanAt.CompareAndSwap(at, 0) || l.cluster.starting.Load() {
 		l.cluster.replan()
 	}
-	if (s.Joined || s.Ready) && l.joinedAt.CompareAndSwap(nil, &p.position) {
+	if s.Joined && l.joinedAt.CompareAndSwap(nil, &p.position) {
 		l.cluster.replan()
 	}
 	l.mu.Lock()

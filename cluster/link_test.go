@@ -21,6 +21,7 @@ type insider struct {
 	t    *testing.T
 	conn net.Conn
 	ws   *gws.Conn
+	node *node
 }
 
 func newInsider(t *testing.T, n *node) *insider {
@@ -40,14 +41,20 @@ func newInsider(t *testing.T, n *node) *insider {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &insider{t, conn, ws}
+	return &insider{t, conn, ws, n}
 }
 
 func (i *insider) send(frame []byte) { _ = i.ws.WriteMessage(gws.OpcodeBinary, frame) }
 
-func (i *insider) hello() {
-	i.send(encodeFrame(frameHello, hello{Oldest: 1, Newest: 1, Origin: 12345, Position: engine.Position{}.String()}))
+// memberHello returns the hello of an empty node that has adopted the lineage of n.
+func memberHello(n *node, o engine.Origin) hello {
+	return hello{
+		Oldest: 1, Newest: 1, Origin: o, Position: engine.Position{}.String(), Clock: time.Now().UnixMicro(),
+		Phase: phaseJoining, Adopted: []engine.Origin{n.cluster.origin}, Formats: n.cluster.formats(),
+	}
 }
+
+func (i *insider) hello() { i.send(encodeFrame(frameHello, memberHello(i.node, 12345))) }
 
 // ended waits until the node has ended the connection.
 func (i *insider) ended() {
@@ -72,9 +79,7 @@ func TestI6MalformedFrames(t *testing.T) {
 		"empty":     func(i *insider) { i.send(nil) },
 		"bad hello": func(i *insider) { i.send([]byte{byte(frameHello), 0xFF}) },
 		"no origin": func(i *insider) { i.send(encodeFrame(frameHello, hello{Oldest: 1, Newest: 1})) },
-		"itself": func(i *insider) {
-			i.send(encodeFrame(frameHello, hello{Oldest: 1, Newest: 1, Origin: n.cluster.origin, Position: "AQ"}))
-		},
+		"itself":    func(i *insider) { i.send(encodeFrame(frameHello, memberHello(n, n.cluster.origin))) },
 		"too new": func(i *insider) {
 			i.send(encodeFrame(frameHello, hello{Oldest: 9, Newest: 9, Origin: 5, Position: "AQ"}))
 		},
@@ -101,7 +106,12 @@ func TestI6MalformedFrames(t *testing.T) {
 func TestVersionsMeet(t *testing.T) {
 	n := openNode(t, vfs.NewMem(), engine.DurableOne)
 	i := newInsider(t, n)
-	i.send(encodeFrame(frameHello, map[int]any{1: 1, 2: 7, 3: uint64(12345), 4: engine.Position{}.String(), 5: "v9", 6: []any{}, 77: "new"}))
+	later := struct {
+		hello
+		Unknown string `cbor:"77,keyasint"`
+	}{memberHello(n, 12345), "new"}
+	later.Newest = 7
+	i.send(encodeFrame(frameHello, later))
 	i.send([]byte{200, 1, 2, 3})
 	e := &engine.Event{Origin: 12345, Seq: 1, Stamp: engine.StampAt(time.Now()), Kind: 200, Data: []byte{0xA0}}
 	b, err := e.AppendBinary(nil)

@@ -33,7 +33,7 @@ type meta struct {
 	Version string `cbor:"1,keyasint"`
 	Public  string `cbor:"2,keyasint"`
 
-	NamesTunnels bool `cbor:"3,keyasint,omitempty"` // see tunnelName
+	NamesTunnels bool `cbor:"3,keyasint,omitempty"` // always set: v0.7.0 otherwise accepts tunnels for any node
 	Format       int  `cbor:"4,keyasint,omitempty"` // the newest store format that it supports; 0 means 1
 }
 
@@ -130,7 +130,7 @@ func (c *Cluster) joined(n *memberlist.Node) {
 		return
 	}
 	m := &member{origin: o, boot: b, address: n.Address(), since: time.Now(), gone: make(chan struct{})}
-	_ = peering.Decode(n.Meta, &m.meta) // without it, the node counts as an older version
+	_ = peering.Decode(n.Meta, &m.meta) // its hello has the same facts
 	c.mu.Lock()
 	old := c.runs[n.Name]
 	if old != nil && old.address == m.address && old.meta == m.meta {
@@ -312,7 +312,8 @@ func (c *Cluster) accept() {
 func (c *Cluster) serve(conn net.Conn) {
 	l := newLink(c, conn, 0)
 	err := l.run()
-	if l.peer == 0 && !l.probed && !errors.Is(err, errClock) && !errors.Is(err, peering.ErrFormat) || errors.Is(err, errDuplicateID) {
+	reported := errors.Is(err, errClock) || errors.Is(err, peering.ErrFormat) || errors.Is(err, peering.ErrTooOld)
+	if l.peer == 0 && !l.probed && !reported || errors.Is(err, errDuplicateID) {
 		c.reportLink(0, conn.RemoteAddr().String(), err)
 	}
 }
@@ -324,7 +325,7 @@ func (c *Cluster) reportLink(o engine.Origin, address string, err error) {
 		return
 	}
 	level := slog.LevelInfo
-	for _, e := range []error{errSelf, errDuplicateID, errVersions, peering.ErrFormat, errClock, ErrWrongKey} {
+	for _, e := range []error{errSelf, errDuplicateID, errVersions, peering.ErrTooOld, peering.ErrFormat, errClock, ErrWrongKey} {
 		if errors.Is(err, e) {
 			level = slog.LevelError
 		}

@@ -38,7 +38,7 @@ type Member struct {
 	Problem     string    `json:"problem,omitempty"` // what an operator should look at: why there is no link, or that this node is alone
 
 	// FilesMissing is how many files the member lacks. It is nil if that is unknown: without a
-	// link, with an older version, or before the member has counted.
+	// link, or before the member has counted.
 	FilesMissing *int64 `json:"files_missing"`
 
 	// Format is the newest store format that the member supports; 0 if that is unknown, because it does not run.

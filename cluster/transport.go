@@ -42,7 +42,7 @@ type transport struct {
 	linked     chan net.Conn
 	tunnels    *tunnels
 
-	admitsTunnel     func(name string) bool
+	tunnelName       string
 	handshakeLimiter *handshakeLimiter
 	refused          *refusals
 
@@ -62,8 +62,8 @@ type transportConfig struct {
 	Key             Key
 	Logger          *slog.Logger
 	Now             func() time.Time
-	Tunnels         int                    // limit for each direction
-	AdmitsTunnel    func(name string) bool // by its TLS server name; nil: all
+	Tunnels         int    // limit for each direction
+	TunnelName      string // the TLS server name that an accepted tunnel must have; empty: any
 }
 
 const (
@@ -80,7 +80,7 @@ func listen(cfg transportConfig) (*transport, error) {
 	t := &transport{
 		logger:           cfg.Logger,
 		now:              cfg.Now,
-		admitsTunnel:     cfg.AdmitsTunnel,
+		tunnelName:       cfg.TunnelName,
 		packets:          make(chan *memberlist.Packet, packetsWait),
 		gossip:           make(chan net.Conn),
 		linked:           make(chan net.Conn),

@@ -70,7 +70,7 @@ func (t *transport) admitGossip(session *tls.Conn) {
 }
 
 func (t *transport) admitTunnel(session *tls.Conn) {
-	if t.admitsTunnel != nil && !t.admitsTunnel(session.ConnectionState().ServerName) {
+	if t.tunnelName != "" && session.ConnectionState().ServerName != t.tunnelName {
 		_ = session.NetConn().Close()
 		return
 	}

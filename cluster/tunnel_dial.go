@@ -37,7 +37,7 @@ func (c *Cluster) Live() []engine.Origin {
 // Dial opens a tunnel: a byte stream to the Listener of a live peer, over TLS 1.3 with the
 // cluster key proved by both sides. The tunnel ends when gossip reports the peer as dead.
 // Errors match ErrNotMember (returned at once), ErrTooManyTunnels, ErrWrongKey or
-// ErrNotKlatch (also returned for a version without tunnels), or come from the network or
+// ErrNotKlatch, or come from the network or
 // ctx.
 func (c *Cluster) Dial(ctx context.Context, o engine.Origin) (net.Conn, error) {
 	t, err := c.dialTunnel(ctx, o)

@@ -19,10 +19,9 @@ func ListenTunnels(cfg Config) (*Tunnels, error) {
 	if err != nil {
 		return nil, err
 	}
-	self := tunnelName(cfg.Store.Origin())
 	t, err := listen(transportConfig{
 		Bind: cfg.Bind, Advertise: cfg.Advertise, Key: cfg.Key, Logger: cfg.Logger, Now: cfg.Now, Tunnels: cfg.Tunnels,
-		Members: cfg.Join, AdmitsTunnel: func(name string) bool { return name == self },
+		Members: cfg.Join, TunnelName: tunnelName(cfg.Store.Origin()),
 	})
 	if err != nil {
 		return nil, err

@@ -90,7 +90,7 @@ func (c *copier) scan() error {
 	c.live, c.absent = c.cfg.Peers.Live(), c.cfg.Members.Absent()
 	lacking := map[engine.FileHash]struct{}{}
 	err := c.cfg.Named(func(f engine.StoredFile) error {
-		if !c.has(f) {
+		if !c.cfg.Replicas.Intact(f) {
 			lacking[f.Hash] = struct{}{}
 		}
 		return c.ctx.Err()
@@ -100,13 +100,6 @@ func (c *copier) scan() error {
 		c.missing.Store(int64(len(lacking)))
 	}
 	return err
-}
-
-func (c *copier) has(f engine.StoredFile) bool {
-	if c.cfg.Replicas != nil {
-		return c.cfg.Replicas.Intact(f)
-	}
-	return c.cfg.Store.Has(f.Hash)
 }
 
 func (c *copier) copy(w wanted) error {
@@ -129,7 +122,7 @@ func (c *copier) copyFresh() (failed error) {
 	list := c.fresh
 	c.fresh = nil
 	c.mu.Unlock()
-	list = slices.DeleteFunc(list, func(w wanted) bool { return c.has(w.StoredFile) })
+	list = slices.DeleteFunc(list, func(w wanted) bool { return c.cfg.Replicas.Intact(w.StoredFile) })
 	for _, w := range list {
 		c.lacking[w.Hash] = struct{}{}
 		c.missing.Store(int64(len(c.lacking)))
@@ -192,7 +185,7 @@ func (c *copier) copyHeld() (failed error) {
 	}
 	list := map[engine.StoredFile]bool{}
 	failed = c.cfg.Held(func(f engine.StoredFile) error {
-		if _, tried := c.lacking[f.Hash]; !tried && !c.has(f) {
+		if _, tried := c.lacking[f.Hash]; !tried && !c.cfg.Replicas.Intact(f) {
 			list[f] = true
 		}
 		return c.ctx.Err()

@@ -25,9 +25,6 @@
 //   - A file that no live node has is reported as such (engine.ErrNotFound), and fetched as
 //     soon as a node with it returns.
 //
-// Nodes of older versions take no copies before the message exists. While a majority depends on
-// them, writes with files succeed with a lower receipt, so that a rolling upgrade refuses nothing.
-//
 // # Data flow
 //
 // Nodes speak HTTP through the cluster's tunnels:

@@ -11,7 +11,7 @@ import (
 
 // HandOver copies this node's files and uploads to its peers, and then calls leave. It returns an error
 // instead if a file that a message names is not on enough of them: two, or as many as the write concern
-// wants, or all if there are fewer. The node serves users meanwhile. It needs Config.Replicas.
+// wants, or all if there are fewer. The node serves users meanwhile.
 func (s *Sync) HandOver(ctx context.Context, progress func(done, total int), leave func() error) (err error) {
 	if !s.leaving.CompareAndSwap(false, true) {
 		return errors.New("this node is already leaving")

@@ -20,7 +20,6 @@ const maxMessage = 64 << 10
 // response is a peer's short response.
 type response struct {
 	status int
-	length int64
 	body   []byte
 }
 
@@ -36,7 +35,7 @@ func (s *Sync) call(ctx context.Context, node engine.Origin, method, path string
 		return response{}, err
 	}
 	b, err := io.ReadAll(io.LimitReader(got.Body, maxMessage))
-	return response{got.StatusCode, got.ContentLength, b}, errors.Join(err, got.Body.Close())
+	return response{got.StatusCode, b}, errors.Join(err, got.Body.Close())
 }
 
 // askAll calls ask for all nodes at once, and yields the results as they arrive. Calls continue if the
@@ -94,10 +93,8 @@ func (s *Sync) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+uploadsPath+"{upload}/{user}", s.serveUpload)
 	mux.HandleFunc("GET "+Path+"{hash}", s.serveFile)
-	if s.cfg.Replicas != nil {
-		mux.HandleFunc("POST "+copiesPath, s.serveCopies)
-		mux.HandleFunc("DELETE "+uploadsPath+"{upload}/{user}", s.serveUpload)
-	}
+	mux.HandleFunc("POST "+copiesPath, s.serveCopies)
+	mux.HandleFunc("DELETE "+uploadsPath+"{upload}/{user}", s.serveUpload)
 	return mux
 }
 

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -36,15 +35,11 @@ type copyRequest struct {
 	Upload *sharedUpload       `cbor:"3,keyasint,omitempty"`
 }
 
-var (
-	errOldVersion = errors.New("it runs an older version, which has not copied the file yet")
-	errLeaving    = errors.New("it is leaving the cluster")
-)
+var errLeaving = errors.New("it is leaving the cluster")
 
 // tally counts the responses to a copyRequest.
 type tally struct {
 	copies int
-	old    int   // nodes of older versions, which fetch files only after their message
 	err    error // why a node has no copy
 }
 
@@ -53,20 +48,18 @@ func (t *tally) add(err error) {
 		t.copies++
 		return
 	}
-	if t.err = err; errors.Is(err, errOldVersion) {
-		t.old++
-	}
+	t.err = err
 }
 
 // Secure returns when files are on as many disks as the write concern wants, or when that has taken
 // too long. The receipt of a write that names them must promise no more than the returned level.
 func (s *Sync) Secure(files []engine.StoredFile) (engine.Durability, error) {
-	if s.cfg.Shared || s.cfg.Replicas == nil {
+	if s.cfg.Shared {
 		return engine.DurableMajority, nil // no node's disk matters
 	}
 	need := s.cfg.Members.CopiesNeeded()
 	t := s.replicate(copyRequest{From: s.cfg.Node, Files: files}, need)
-	if t.copies == 0 || t.copies+t.old < need && s.cfg.Members.Concern() == engine.DurableMajority {
+	if t.copies == 0 || t.copies < need && s.cfg.Members.Concern() == engine.DurableMajority {
 		return "", unavailable("too few nodes could store the file so far: try again", t.err)
 	}
 	return s.cfg.Members.Reached(t.copies), nil
@@ -136,26 +129,10 @@ func (s *Sync) requestCopies(ctx context.Context, node engine.Origin, r copyRequ
 		case http.StatusNoContent:
 			return nil
 		case http.StatusAccepted:
-		case http.StatusNotFound, http.StatusMethodNotAllowed:
-			return s.findCopies(ctx, node, r.Files)
 		default:
 			return errors.New(strings.TrimSpace(string(got.body)))
 		}
 	}
-}
-
-// findCopies returns nil if a node of an older version has the files already.
-func (s *Sync) findCopies(ctx context.Context, node engine.Origin, files []engine.StoredFile) error {
-	for _, f := range files {
-		got, err := s.call(ctx, node, http.MethodHead, fmt.Sprintf("%s%x", Path, f.Hash[:]), http.NoBody)
-		if err != nil {
-			return err
-		}
-		if got.status != http.StatusOK || got.length != f.Size {
-			return errOldVersion
-		}
-	}
-	return nil
 }
 
 func (s *Sync) serveCopies(w http.ResponseWriter, r *http.Request) {

@@ -53,12 +53,12 @@ func newDiskCluster(t *testing.T, concern engine.Durability, started int) (a, b,
 		all.nodes = append(all.nodes, &diskNode{FS: vfs.Default, all: all, origin: engine.Origin(i + 1), dir: t.TempDir(), conns: make(chan net.Conn)})
 	}
 	for _, n := range all.nodes[:started] {
-		n.start(func(*Config) {})
+		n.start()
 	}
 	return all.nodes[0], all.nodes[1], all.nodes[2]
 }
 
-func (n *diskNode) start(change func(*Config)) {
+func (n *diskNode) start() {
 	store, err := files.Open(n.dir, files.Options{Origin: n.origin, Disk: n})
 	if err != nil {
 		n.all.t.Fatal(err)
@@ -70,7 +70,6 @@ func (n *diskNode) start(change func(*Config)) {
 		}
 		return err
 	}
-	change(&cfg)
 	s := New(cfg)
 	server := &http.Server{Handler: s.Handler()}
 	go func() { _ = server.Serve(pipeListener{n.conns, make(chan struct{})}) }()
@@ -187,16 +186,16 @@ func (n *diskNode) expectAfter(d time.Duration, what string, missing, ready bool
 func TestFilling(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _, c := newDiskCluster(t, engine.DurableOne, 2)
-		list, same := a.add(12), func(*Config) {}
-		c.start(same)
+		list := a.add(12)
+		c.start()
 		c.expectAfter(2*time.Second, "while it copies", true, false)
 		c.stop()
-		c.start(same)
+		c.start()
 		c.expectAfter(time.Second, "after a restart", true, false)
 		a.stop()
 		c.expectAfter(time.Minute, "without the node that has the files", true, false)
 		c.full.Store(true)
-		a.start(same)
+		a.start()
 		c.expectAfter(time.Minute, "with a nearly full disk", true, false)
 		c.full.Store(false)
 		c.expectAfter(time.Minute, "in the end", false, true)
@@ -205,7 +204,7 @@ func TestFilling(t *testing.T) {
 		}
 		c.stop()
 		a.add(20)
-		c.start(same)
+		c.start()
 		c.expectAfter(0, "a node that has been complete before", true, true)
 	})
 }
@@ -215,7 +214,7 @@ func TestFillingWithLostFiles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, _, c := newDiskCluster(t, engine.DurableOne, 2)
 		a.add(5)
-		c.start(func(*Config) {})
+		c.start()
 		a.stop()
 		c.expectAfter(time.Minute, "while the node may return", true, false)
 		a.removed.Store(true)
@@ -231,7 +230,7 @@ func TestFillingAfterCrash(t *testing.T) {
 		a.add(1)
 		a.unnoticed.Store(true)
 		a.stop()
-		c.start(func(*Config) {})
+		c.start()
 		c.expectAfter(5*time.Second, "while the node counts as live", true, false)
 		a.unnoticed.Store(false)
 		c.expectAfter(2*time.Second, "when it is known to be dead", true, true)
@@ -251,18 +250,12 @@ func TestSecure(t *testing.T) {
 		{"frozen full", one, local, true},
 		{"frozen full", majority, "", true},
 		{"down full", majority, "", false},
-		{"old old", majority, local, false},
-		{"old well", majority, majority, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			a, _, _ := newDiskCluster(t, c.concern, 1)
 			for i, state := range strings.Fields(c.peers) {
 				n := a.all.nodes[i+1]
-				n.start(func(cfg *Config) {
-					if state == "old" {
-						cfg.Replicas = nil
-					}
-				})
+				n.start()
 				n.frozen.Store(state == "frozen")
 				n.full.Store(state == "full")
 				n.up.Store(state != "down")

@@ -62,16 +62,6 @@ type Members interface {
 	Reached(copies int) engine.Durability
 }
 
-// anyMembers is the default of Config.Members.
-type anyMembers struct{}
-
-func (anyMembers) CaughtUp() bool                { return true }
-func (anyMembers) Linked() []engine.Origin       { return nil }
-func (anyMembers) Absent() []engine.Origin       { return nil }
-func (anyMembers) Concern() engine.Durability    { return engine.DurableLocal }
-func (anyMembers) CopiesNeeded() int             { return 1 }
-func (anyMembers) Reached(int) engine.Durability { return engine.DurableLocal }
-
 // Config is what New needs.
 type Config struct {
 	Store  Store
@@ -84,7 +74,6 @@ type Config struct {
 	Held   func(fn func(engine.StoredFile) error) error
 	Logger *slog.Logger
 
-	// Without these three, files only follow their messages, and write concerns do not cover them.
 	Node     engine.Origin // this one
 	Replicas Replicas
 	Members  Members
@@ -137,9 +126,6 @@ const mostFresh = 10_000
 func New(cfg Config) *Sync {
 	cfg.Rate = cmp.Or(cfg.Rate, defaultRate)
 	cfg.Every = cmp.Or(cfg.Every, defaultEvery)
-	if cfg.Members == nil {
-		cfg.Members = anyMembers{}
-	}
 	s := &Sync{
 		cfg: cfg, log: cfg.Logger, limit: rate.NewLimiter(rate.Limit(cfg.Rate), max(cfg.Rate, chunk)),
 		woken: make(chan struct{}, 1), transfers: map[engine.FileHash]*transfer{},
@@ -150,11 +136,9 @@ func New(cfg Config) *Sync {
 		return s
 	}
 	s.missing.Store(-1)
-	if cfg.Replicas != nil {
-		filling, err := cfg.Replicas.BeginFilling()
-		s.filling.Store(filling)
-		s.noteFilling(err)
-	}
+	filling, err := cfg.Replicas.BeginFilling()
+	s.filling.Store(filling)
+	s.noteFilling(err)
 	c := &copier{Sync: s, lacking: map[engine.FileHash]struct{}{}, sources: map[engine.Origin]bool{}}
 	s.wg.Go(c.run)
 	return s

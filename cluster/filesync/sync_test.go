@@ -43,6 +43,25 @@ type node struct {
 	files map[engine.FileHash][]byte
 }
 
+// memoryReplicas has the methods that a node needs to fetch files. The tests in replicate_test.go have real disks.
+type memoryReplicas struct {
+	Replicas
+	node *node
+}
+
+func (r memoryReplicas) Intact(f engine.StoredFile) bool { return r.node.Has(f.Hash) }
+func (memoryReplicas) BeginFilling() (bool, error)       { return false, nil }
+
+// localMembers is a cluster that has caught up, and wants no copies for a write.
+type localMembers struct{}
+
+func (localMembers) CaughtUp() bool                { return true }
+func (localMembers) Linked() []engine.Origin       { return nil }
+func (localMembers) Absent() []engine.Origin       { return nil }
+func (localMembers) Concern() engine.Durability    { return engine.DurableLocal }
+func (localMembers) CopiesNeeded() int             { return 1 }
+func (localMembers) Reached(int) engine.Durability { return engine.DurableLocal }
+
 func newHouse(t *testing.T, nodes int, change func(*Config)) *house {
 	h := &house{t: t, named: map[engine.FileHash][]byte{}}
 	var listeners []net.Listener
@@ -55,7 +74,7 @@ func newHouse(t *testing.T, nodes int, change func(*Config)) *house {
 		h.nodes = append(h.nodes, &node{house: h, origin: engine.Origin(i + 1), addr: l.Addr().String(), up: true, files: map[engine.FileHash][]byte{}})
 	}
 	for i, n := range h.nodes {
-		cfg := Config{Store: n, Peers: n, Named: h.each, Logger: slog.New(slog.DiscardHandler), Every: 5 * time.Millisecond}
+		cfg := Config{Store: n, Replicas: memoryReplicas{node: n}, Members: localMembers{}, Peers: n, Named: h.each, Logger: slog.New(slog.DiscardHandler), Every: 5 * time.Millisecond}
 		if change != nil {
 			change(&cfg)
 		}

@@ -38,7 +38,7 @@ func (s *Sync) uploadRequest(user engine.ID, u engine.Upload) copyRequest {
 }
 
 // Share copies a complete upload to the peers, and waits for as many as the write concern wants. It
-// reports no failure: Secure decides when the upload is posted. It needs Config.Replicas.
+// reports no failure: Secure decides when the upload is posted.
 func (s *Sync) Share(user engine.ID, u engine.Upload) {
 	s.replicate(s.uploadRequest(user, u), s.cfg.Members.CopiesNeeded())
 }

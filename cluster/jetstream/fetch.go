@@ -5,7 +5,6 @@ import (
 	"context"
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -54,10 +53,9 @@ func (n *Node) sources() (nodes []engine.Origin) {
 // fetch applies at most one reply of another node for each range of origins. complete reports that the store
 // has all that the node had.
 func (n *Node) fetch(ctx context.Context, node engine.Origin) (moved, complete bool, err error) {
-	subject, requests := n.fetchRequests(node)
 	var all checkpoint
-	for i, request := range requests {
-		reply, err := n.fetchOnce(ctx, subject, request)
+	for i, request := range n.fetchRequests() {
+		reply, err := n.fetchOnce(ctx, node, request)
 		if err != nil {
 			return moved, false, err
 		}
@@ -87,11 +85,8 @@ func (n *Node) fetch(ctx context.Context, node engine.Origin) (moved, complete b
 }
 
 // fetchRequests returns requests that together ask a node for all events that the store lacks.
-func (n *Node) fetchRequests(node engine.Origin) (subject string, requests [][]byte) {
+func (n *Node) fetchRequests() (requests [][]byte) {
 	have := n.store.Position()
-	if !n.readsParts(node) {
-		return subjectFetch + node.String(), [][]byte{[]byte(have.String())}
-	}
 	parts := split(have, int(n.maxPayload.Load())/2) // the reply needs room for events too
 	var first engine.Origin
 	for i, part := range parts {
@@ -102,14 +97,14 @@ func (n *Node) fetchRequests(node engine.Origin) (subject string, requests [][]b
 		}
 		requests = append(requests, peering.Append(nil, request))
 	}
-	return subjectFetchRange + node.String(), requests
+	return requests
 }
 
 // fetchOnce sends a request, and applies the events of the reply.
-func (n *Node) fetchOnce(ctx context.Context, subject string, request []byte) (reply fetched, err error) {
+func (n *Node) fetchOnce(ctx context.Context, node engine.Origin, request []byte) (reply fetched, err error) {
 	asking, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	m, err := n.conn.RequestWithContext(asking, n.prefix+subject, request)
+	m, err := n.conn.RequestWithContext(asking, n.prefix+subjectFetchRange+node.String(), request)
 	if err == nil {
 		err = peering.Decode(m.Data, &reply)
 	}
@@ -133,21 +128,7 @@ func (n *Node) fetchOnce(ctx context.Context, subject string, request []byte) (r
 
 // serveFetches answers the fetches of other nodes. It gives away only stored events.
 func (n *Node) serveFetches(ctx context.Context) {
-	var ranges sync.WaitGroup
-	defer ranges.Wait()
-	ranges.Go(func() { n.subscribe(ctx, subjectFetchRange+n.id.String(), nil, n.serveRange) })
-	n.subscribe(ctx, subjectFetch+n.id.String(), nil, func(m *nats.Msg) error {
-		theirs, err := engine.ParsePosition(string(m.Data))
-		s := n.state()
-		if err != nil || !s.admitted {
-			return err
-		}
-		mine := n.store.Position().Within(s.stored)
-		reply := fetched{Mark: s.read, Position: mine.String()}
-		// Without events the reply is still a checkpoint, so an event that is too large is no error.
-		reply.Events, _, _ = n.readEvents(theirs.On(mine), mine, int(n.maxPayload.Load())-len(reply.Position))
-		return m.Respond(peering.Append(nil, reply))
-	})
+	n.subscribe(ctx, subjectFetchRange+n.id.String(), nil, n.serveRange)
 }
 
 // serveRange leaves the position out if the events need its room. It fits when the asker lacks nothing,

@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,7 +45,7 @@ type peer struct {
 	checkAt  time.Duration // memberState.listened when its port is to be checked
 	checking bool          // a goroutine dials it
 
-	incompatible error // one of the two does not support the other's store format
+	incompatible error // its release is too old, or one of the two does not support the other's store format
 }
 
 func (p *peer) live() bool { return !p.silent && !p.Left && p.incompatible == nil }
@@ -120,7 +121,7 @@ func (n *Node) hear(s status) error {
 	position, unknownFloor := n.engine.ParseCursor(s.Position)
 	behind := n.cfg.Now().Sub(time.UnixMicro(s.Sent))
 	n.clocks.Note(s.Node, s.Sent, s.Ahead)
-	incompatible := n.formats().Check(s.Formats)
+	incompatible := cmp.Or(s.Formats.CheckRelease(), n.formats().Check(s.Formats))
 	if incompatible != nil && n.firstInAMinute("format "+s.Node.String()) {
 		n.log.Error("ignoring a node of the stream", "node", s.Node, "version", s.Version, "err", incompatible)
 	}
@@ -130,7 +131,7 @@ func (n *Node) hear(s status) error {
 		if p == nil || p.Writer != s.Writer {
 			p, reply = &peer{since: time.Now()}, true
 			n.peers[s.Node] = p
-			if s.Formats.Older(s.Version, n.formats(), n.cfg.Version) {
+			if incompatible == nil && s.Formats.Older(s.Version, n.formats(), n.cfg.Version) {
 				peering.WarnOlder(n.log, s.Node, s.Version)
 			}
 		}
@@ -251,6 +252,20 @@ func (n *Node) duplicateLocked() error {
 		return nil
 	}
 	return settingErrorf("another running node has the ID %s, so this data directory is a copy: start with an empty one", n.id)
+}
+
+// tooOldLocked keeps a node from starting beside one of a release before v0.7.0. Nothing can keep that one
+// off the stream, so it is this node that stays out.
+func (n *Node) tooOldLocked() error {
+	if n.caughtUp {
+		return nil
+	}
+	for node, p := range n.peers {
+		if errors.Is(p.incompatible, peering.ErrTooOld) && !p.silent && !p.Left {
+			return settingErrorf("the node %s at %s uses the stream: %w", node, p.Address, p.incompatible)
+		}
+	}
+	return nil
 }
 
 func (n *Node) mayLeadLocked() bool {

@@ -21,8 +21,7 @@ import (
 //
 //	status              status
 //	notice.NODE         peering.Relay
-//	fetch.NODE          a request with the text of the asker's position; the reply is fetched
-//	fetchrange.NODE     the same for some origins, with fetchRange
+//	fetchrange.NODE     a request with fetchRange; the reply is fetched
 //	inbox.*             replies, and the messages of the stream on their way to a node
 //
 // A node ignores subjects and fields that it does not know.
@@ -36,7 +35,6 @@ const (
 	subjectPadding = "log.padding"
 	subjectStatus  = "status"
 	subjectNotice  = "notice."
-	subjectFetch   = "fetch."
 	subjectInbox   = "inbox"
 
 	subjectFloorPart  = "log.floorpart"
@@ -106,7 +104,7 @@ type status struct {
 	Leads    bool `cbor:"9,keyasint,omitempty"` // it could write snapshots
 	Draining bool `cbor:"10,keyasint,omitempty"`
 	Left     bool `cbor:"11,keyasint,omitempty"`
-	Parts    bool `cbor:"28,keyasint,omitempty"` // it knows floorPart and fetchRange
+	Parts    bool `cbor:"28,keyasint,omitempty"` // always set: v0.7.0 otherwise sends neither floorPart nor fetchRange
 
 	Position    string   `cbor:"12,keyasint,omitempty"` // a cursor: what it has of the stored events
 	Floor       uint64   `cbor:"13,keyasint,omitempty"` // the number of the newest that it has

@@ -35,7 +35,7 @@ func (n *Node) hasCaughtUpLocked() bool {
 
 // obstacleLocked returns what keeps the node from writing, for its operator.
 func (n *Node) obstacleLocked() error {
-	return cmp.Or(n.offline, n.duplicateLocked(), n.missing, n.detached, n.ahead, n.unpublished, n.unreachable)
+	return cmp.Or(n.offline, n.duplicateLocked(), n.tooOldLocked(), n.missing, n.detached, n.ahead, n.unpublished, n.unreachable)
 }
 
 // Accepting implements engine.Peers.

@@ -3,7 +3,6 @@ package jetstream
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"slices"
 
 	natsjs "github.com/nats-io/nats.go/jetstream"
@@ -16,13 +15,11 @@ import (
 // The text of a position has 12 bytes or more for each origin, so it can exceed max_payload. It then travels
 // in parts, each a position with some of the origins:
 //
-//   - A base becomes several bases. Together they demand the same events, also of released versions.
+//   - A base becomes several bases. Together they demand the same events.
 //   - The parts of a floor carry its number. That is a hash, so a reader knows when it has them all.
 //   - A fetch asks for one range of origins after the other (fetch.go).
 //   - A status names only the origins of running nodes, until a floor makes it short. Its readers take it
 //     as the least that the node has.
-//
-// Release 7221f90 knows neither parts of floors nor ranges. A status says whether its node does.
 
 const (
 	// originBytes is the most that an origin adds to the text of a position.
@@ -84,15 +81,12 @@ func (n *Node) publishBases(ctx context.Context, p engine.Position, options ...n
 	return seq, err
 }
 
-// publishFloor publishes a floor, in parts if it needs that and all nodes can read them.
+// publishFloor publishes a floor, in parts if it needs that.
 func (n *Node) publishFloor(ctx context.Context, p engine.Position) error {
 	parts := split(p, int(n.maxPayload.Load()))
 	if len(parts) == 1 {
 		_, err := n.publish(ctx, subjectFloor, []byte(p.String()))
 		return err
-	}
-	if slices.ContainsFunc(n.sources(), func(node engine.Origin) bool { return !n.readsParts(node) }) {
-		return errors.New("a node of an older release cannot read a floor of this size")
 	}
 	number := engine.NewFloor(p).Floor()
 	for _, part := range parts {
@@ -101,13 +95,6 @@ func (n *Node) publishFloor(ctx context.Context, p engine.Position) error {
 		}
 	}
 	return nil
-}
-
-func (n *Node) readsParts(node engine.Origin) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	p := n.peers[node]
-	return p != nil && p.Parts
 }
 
 // floorParts holds the merged parts of incomplete floors, by number.

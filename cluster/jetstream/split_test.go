@@ -94,24 +94,3 @@ func TestSplit(t *testing.T) {
 		}
 	}
 }
-
-// TestPeerWithoutParts: a node uses only the messages of release 7221f90 with a node of that release.
-func TestPeerWithoutParts(t *testing.T) {
-	s := newSite(t, 1, smallPayload)
-	s.change = smallEvents
-	n := s.add()
-	old, events := status{Node: 7, Writer: 7, Position: engine.Position{}.String(), Formats: n.peers.formats()}, keyEvents(t, 1200)
-	var heads []head
-	for _, e := range events {
-		heads = append(heads, head{e.Origin, e.Seq})
-	}
-	must(t, n.peers.hear(old))
-	if n.peers.publishFloor(t.Context(), positionOf(heads)) == nil {
-		t.Error("the node has published a floor that its peer cannot read")
-	}
-	// A node is not its own peer, so it asks itself in the old way.
-	subject, _ := n.peers.fetchRequests(n.peers.id)
-	if _, complete, err := n.peers.fetch(t.Context(), n.peers.id); !complete || subject != "fetch."+n.peers.Node() {
-		t.Errorf("a fetch on %s: %v", subject, err)
-	}
-}

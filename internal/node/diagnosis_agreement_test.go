@@ -57,7 +57,7 @@ func startOlderMember(t *testing.T, data, join string) (stop func()) {
 	store, err := storage.Open(data, storage.Options{Memory: 8 << 20})
 	succeed(t, err)
 	old, err := cluster.New(cluster.Config{
-		Store: store, Bind: "127.0.0.1:0", Join: []string{join}, Version: "v0.5.0", Format: store.Format, NewestFormat: storage.NewestFormat,
+		Store: store, Bind: "127.0.0.1:0", Join: []string{join}, Version: "v0.7.0", Format: store.Format, NewestFormat: storage.NewestFormat,
 	})
 	succeed(t, err)
 	e, err := engine.Open(engine.Config{Store: store, Peers: old})
@@ -80,7 +80,7 @@ func TestRemedyOfDifferentVersions(t *testing.T) {
 	inSimulation(t, func(t *testing.T) {
 		a, data := examine(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0"}).signUp(), t.TempDir()
 		stop := startOlderMember(t, data, a.members.Addr())
-		a.begins("versions_differ", "runs v0.5.0")
+		a.begins("versions_differ", "runs v0.7.0")
 		a.wantText("a change", a.command("room", "add", "one", "--owner", "ada"), "may not enforce newer rules")
 		a.advises("versions_differ", "Finish the upgrade")
 		stop()

@@ -9,12 +9,12 @@ import (
 type Formats struct {
 	Current int `cbor:"1,keyasint,omitempty"` // of its store
 	Newest  int `cbor:"2,keyasint,omitempty"` // that its program supports
-	Level   int `cbor:"3,keyasint,omitempty"` // of the rules that its program enforces: 1 in v0.5.0, and 0 before
+	Level   int `cbor:"3,keyasint,omitempty"` // of the rules that its program enforces: see MinLevel
 }
 
 // FormatsOf returns the formats of this node. current may be nil.
 func FormatsOf(current func() int, newest, level int) Formats {
-	f := Formats{Newest: newest, Level: max(level, 1)}
+	f := Formats{Newest: newest, Level: max(level, MinLevel)}
 	if current != nil {
 		f.Current = current()
 	}

@@ -18,7 +18,7 @@ const (
 //
 // Read markers and typing are most of them, and waking a peer costs more than handling one. So they
 // leave together, once in bundleEvery; after a quiet time the first one does not wait. Each keeps its
-// own frame, which every release understands. Other notices are never held.
+// own frame. Other notices are never held.
 //
 // Rejected: sending them along with events. It saves four writes a second, and delays the events.
 type Relayer struct {
@@ -64,8 +64,8 @@ func (s *Relayer) Relay(notice any, newest engine.Stamp) {
 	}
 }
 
-// Published drops the typing that these events have ended. Releases up to v0.5.0 ignore Relay.After,
-// and would show it after the post.
+// Published drops the typing that these events have ended. Peers ignore Relay.After in large rooms, and
+// would count the user as typing after the post.
 func (s *Relayer) Published(events []*engine.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,10 +1,26 @@
 package peering
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 )
+
+// MinLevel is the level of v0.7.0, the oldest release that may be a peer. Earlier ones report at most 648.
+// The version of a peer cannot decide this, because most builds are named after a commit.
+const MinLevel = 671
+
+// ErrTooOld is the reason why a peer below MinLevel is refused.
+var ErrTooOld = errors.New("it runs a release before v0.7.0, which cannot work with this one: stop all nodes, then upgrade them")
+
+// CheckRelease returns ErrTooOld if a node with these formats must not be a peer.
+func (f Formats) CheckRelease() error {
+	if f.Level < MinLevel {
+		return ErrTooOld
+	}
+	return nil
+}
 
 // WarnOlder logs a peer of which Older is true.
 func WarnOlder(log *slog.Logger, node fmt.Stringer, version string) {
