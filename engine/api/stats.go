@@ -12,9 +12,7 @@ import (
 type Stats struct {
 	Hits     uint64 // answers from the cache
 	Misses   uint64 // answers that were read and cached
-	Joined   uint64 // always zero
 	Bypassed uint64 // answers read without the cache
-	Ahead    uint64 // always zero
 	Failures uint64 // of the cache itself
 	Bytes    uint64 // approximate memory of the cached answers
 	Evicted  uint64 // answers removed to make room for others

@@ -93,7 +93,7 @@ func (f *nodeStats) read() api.NodeStats {
 
 func cacheStats(a api.Stats, m storage.Metrics) []api.CacheStats {
 	return []api.CacheStats{
-		{Name: "answers", Hits: a.Hits + a.Joined, Misses: a.Misses, Bytes: a.Bytes},
+		{Name: "answers", Hits: a.Hits, Misses: a.Misses, Bytes: a.Bytes},
 		{Name: "records", Hits: m.RecordHits, Misses: m.RecordMisses, Bytes: count(m.RecordBytes)},
 		{Name: "pages", Hits: m.PageHits + m.PageExtensions, Misses: m.PageMisses},
 		{Name: "blocks", Hits: count(m.BlockCacheHits), Misses: count(m.BlockCacheMisses), Bytes: count(m.BlockCacheBytes)},
