@@ -66,7 +66,7 @@ type balancing struct {
 	Alone      bool   // the node is in no cluster
 	Idle       int    // seconds without data after which a connection may be closed
 
-	maxUpload  int64 // zero: an older node, which does not report it
+	maxUpload  int64
 	maxMessage int
 }
 
@@ -149,8 +149,7 @@ func (b balancing) Tries() int { return b.Retries() + 1 }
 // BodyMiB returns a limit that admits every request that the nodes accept. In JSON a byte of a
 // message can take six. The extra MiB is for the form around a file, and for polls.
 func (b balancing) BodyMiB() int64 {
-	const defaultUpload = 32 << 20
-	largest := max(cmp.Or(b.maxUpload, defaultUpload), 6*int64(b.maxMessage))
+	largest := max(b.maxUpload, 6*int64(b.maxMessage))
 	return (largest-1)>>20 + 2
 }
 

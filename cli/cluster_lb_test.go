@@ -29,6 +29,7 @@ func TestBalancerConfigurations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	b.maxUpload = 32 << 20
 	for _, program := range balancers {
 		var got bytes.Buffer
 		if err := b.write(&got, program); err != nil {
@@ -67,7 +68,7 @@ func TestBalancerBodyLimit(t *testing.T) {
 		message int
 		want    int64
 	}{
-		{0, 0, 33}, {32 << 20, 16 << 10, 33}, {32<<20 + 1, 16 << 10, 34}, {5 << 30, 16 << 10, 5121},
+		{32 << 20, 16 << 10, 33}, {32<<20 + 1, 16 << 10, 34}, {5 << 30, 16 << 10, 5121},
 		{1, 1, 2}, {1 << 20, 16 << 20, 97},
 	} {
 		if got := (balancing{maxUpload: c.upload, maxMessage: c.message}).BodyMiB(); got != c.want {

@@ -62,10 +62,7 @@ func handOver(c *cli.Context) (gone control.Left, err error) {
 	progress := terminal.NewProgress(c.App.ErrWriter)
 	defer progress.End()
 	for lines := json.NewDecoder(response.Body); ; {
-		var line struct {
-			control.StreamLine
-			control.Left // all that an older node sends
-		}
+		var line control.StreamLine
 		switch err := lines.Decode(&line); {
 		case err != nil:
 			return gone, fmt.Errorf("the handover did not finish: %w", err)
@@ -76,8 +73,6 @@ func handOver(c *cli.Context) (gone control.Left, err error) {
 		case line.Result != nil:
 			err = json.Unmarshal(line.Result, &gone)
 			return gone, err
-		default:
-			return line.Left, nil
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 func TestHealth(t *testing.T) {
 	const one = `{"problems":[{"name":"disk_low","host":"b:80","remedy":"Free some space.","detail":"\u001b[2J"}]}`
 	for _, c := range []struct {
-		list                 string // empty: an older node
+		list                 string // empty: the request fails
 		ready, strict, fails bool
 	}{
 		{list: one, ready: true}, {list: one, ready: true, strict: true, fails: true}, {list: one, fails: true},

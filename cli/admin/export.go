@@ -53,7 +53,11 @@ func export(ctx context.Context, c *cli.Context) error {
 	}
 	defer source.close()
 	if c.String("files") != "" || resume != "" || file != "" && file != standardStream {
-		defer source.keepFiles(ctx)()
+		release, err := source.keepFiles(ctx)
+		if err != nil {
+			return advise(c, err)
+		}
+		defer release()
 	}
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()

@@ -69,7 +69,7 @@ type fileSource interface {
 	// held lists the content of rooms on hold, also of deleted messages. Not all of it may exist.
 	held() ([]string, error)
 	// keepFiles makes the node's erasure of files wait until release is called.
-	keepFiles(ctx context.Context) (release func())
+	keepFiles(ctx context.Context) (release func(), err error)
 	// open opens a content. The error matches engine.ErrNotFound if it is missing.
 	open(ctx context.Context, h engine.FileHash) (io.ReadCloser, error)
 }
@@ -165,7 +165,7 @@ func (s *directorySource) needed() ([]string, error) { return hashesOf(s.store.N
 
 func (s *directorySource) held() ([]string, error) { return hashesOf(s.store.HeldFiles) }
 
-func (s *directorySource) keepFiles(context.Context) func() { return func() {} }
+func (s *directorySource) keepFiles(context.Context) (func(), error) { return func() {}, nil }
 
 func hashesOf(each func(func(engine.StoredFile) error) error) (list []string, err error) {
 	err = each(func(f engine.StoredFile) error {
@@ -181,7 +181,6 @@ func (s *directorySource) open(ctx context.Context, h engine.FileHash) (io.ReadC
 
 func (s *nodeSource) needed() ([]string, error) { return s.hashes("/files") }
 
-// An older version has no holds, and returns what needed does.
 func (s *nodeSource) held() ([]string, error) { return s.hashes("/files?held") }
 
 func (s *nodeSource) hashes(path string) ([]string, error) {
@@ -190,12 +189,12 @@ func (s *nodeSource) hashes(path string) ([]string, error) {
 	return list.Items, err
 }
 
-func (s *nodeSource) keepFiles(ctx context.Context) func() {
+func (s *nodeSource) keepFiles(ctx context.Context) (func(), error) {
 	resp, err := s.Open(ctx, http.MethodPost, "/files/keep", nil)
-	if err != nil { // an older version does not erase, and the export reports a node that has gone
-		return func() {}
+	if err != nil {
+		return nil, err
 	}
-	return func() { _ = resp.Body.Close() }
+	return func() { _ = resp.Body.Close() }, nil
 }
 
 func (s *nodeSource) open(ctx context.Context, h engine.FileHash) (io.ReadCloser, error) {

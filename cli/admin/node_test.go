@@ -162,7 +162,7 @@ func TestOlderNode(t *testing.T) {
 	n := impostor(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusNotFound)
-		fmt.Fprint(w, `{"status":404,"code":"not_found","detail":"there is nothing at this path"}`)
+		fmt.Fprint(w, `{"status":404,"code":"not_found","detail":"no route matches this path"}`)
 	})
 	for _, path := range []target{collection("erasure"), resource("room", "lobby").part("hold")} {
 		if _, err := n.call(t.Context(), "PUT", path, nil); err == nil || !strings.Contains(err.Error(), "runs an older version") {

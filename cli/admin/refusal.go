@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -64,13 +63,13 @@ func (n *adminNode) missing(t target) string {
 	return text
 }
 
-// noRoute is what the versions of klatch say about a path that they do not know.
-var noRoute = []string{"there is nothing at this path", "no route matches this path"}
+// noRoute is what a node says about a path that it does not know.
+const noRoute = "no route matches this path"
 
 func (n *adminNode) sentence(no *client.Error, t target) string {
 	switch detail := no.Message; engine.Code(no.Code) {
 	case engine.CodeNotFound:
-		if slices.Contains(noRoute, detail) {
+		if detail == noRoute {
 			text := fmt.Sprintf("the node %s runs an older version, which lacks this command: restart it with this one", n.where)
 			if n.local == nil {
 				text += ", or correct the path in --url"

@@ -89,7 +89,6 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 // warnOfRetention says if messages of the copy are older than the retention in force.
 func (r *roomRestore) warnOfRetention(c *cli.Context, result *roomResult) {
 	var in erasure.RoomRetention
-	// An older version has neither the route nor a retention.
 	if r.oldest == 0 || r.node.Get("/api/v1/admin/rooms/"+result.Room+"/retention", &in) != nil || !in.Enabled || in.Keep == 0 {
 		return
 	}

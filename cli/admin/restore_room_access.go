@@ -23,14 +23,10 @@ func (r *roomRestore) prepare(ctx context.Context, c *cli.Context) (plan roomres
 	if c.Bool("without-groups") {
 		saved.Groups.Attachments = nil
 	}
-	err = r.node.Post(roomrestore.PreparePath, saved, &plan)
-	lines := describeGains(plan.Gains)
-	if err != nil { // an older node lacks the route
-		if c.Bool("dry-run") || c.Bool("without-groups") {
-			return plan, err
-		}
-		lines = []string{"cannot tell who gains access, or move invitations, scheduled messages and grants: " + err.Error()}
+	if err := r.node.Post(roomrestore.PreparePath, saved, &plan); err != nil {
+		return roomrestore.Plan{}, err
 	}
+	lines := describeGains(plan.Gains)
 	for _, line := range lines {
 		fmt.Fprintln(c.App.ErrWriter, "klatch:", terminal.Printable(line))
 	}

@@ -200,7 +200,7 @@ func removal(r *erasure.RetentionResult, verb string) []string {
 }
 
 // holdOf returns the hold of a room. It is only for notices, so it is nil also if the node does not
-// answer, as an older version does not.
+// respond.
 func (e *adminCommand) holdOf(room string) *erasure.Hold {
 	r, _ := fetch[erasure.RoomRetention](e, resource("room", room).part("retention"))
 	return r.Hold
@@ -210,7 +210,7 @@ func (e *adminCommand) holdOf(room string) *erasure.Hold {
 func (e *adminCommand) warnOfHolds(room string) {
 	var held []string
 	if room == "" {
-		all, _ := fetch[erasure.Retention](e, collection("retention")) // an older version has no holds
+		all, _ := fetch[erasure.Retention](e, collection("retention")) // only for a notice
 		for _, r := range all.Rooms {
 			if r.Hold != nil {
 				held = append(held, roomText(r.Room, r.Name, r.Deleted))

@@ -9,7 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
-// writeRecent prints the last minute, unless the node is too old to report it. No line begins like one of
+// writeRecent prints the last minute, if the node has measured it. No line begins like one of
 // the totals, which scripts look for.
 func writeRecent(w io.Writer, r *api.RecentStats) {
 	if r == nil {

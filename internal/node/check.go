@@ -55,9 +55,9 @@ type settingsCheck struct {
 	log      *slog.Logger // for the warnings that a start has too
 
 	// The step directory sets these.
-	hasStore, running bool
-	position          engine.Position // of the running node
-	ports             []string        // of the running node; nil if it does not say
+	hasStore bool
+	position engine.Position // of the running node
+	ports    []string        // of the running node
 }
 
 func (k *settingsCheck) warn(format string, args ...any) {
@@ -93,10 +93,11 @@ func (k *settingsCheck) directory(context.Context) (err error) {
 func (k *settingsCheck) askNode() {
 	node := control.NewClient(k.Data, control.AnswerTimeout)
 	var stats api.NodeStats
-	if k.running = node.Get("/api/v1/admin/stats", &stats) == nil; k.running {
-		k.position, _ = engine.ParsePosition(stats.Position) // zero counts as unknown
-		_ = node.Get("/ports", &k.ports)                     // v0.5.0 lacks it
+	if node.Get("/api/v1/admin/stats", &stats) != nil {
+		return // none runs
 	}
+	k.position, _ = engine.ParsePosition(stats.Position) // zero counts as unknown
+	_ = node.Get("/ports", &k.ports)                     // if it has stopped since, its ports are free
 }
 
 func (k *settingsCheck) certificate(context.Context) error {

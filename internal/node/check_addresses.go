@@ -61,12 +61,7 @@ func (k *settingsCheck) address(ctx context.Context, flag, addr string) error {
 	if err := tryListening(ctx, flag, net.JoinHostPort(host, "0")); err != nil || slices.Contains(k.ports, port) {
 		return err
 	}
-	err := tryListening(ctx, flag, addr)
-	if err != nil && k.running && k.ports == nil {
-		k.warn("cannot listen on %s %s now, and the running node is too old to say whether it has that port", flag, addr)
-		return nil
-	}
-	return err
+	return tryListening(ctx, flag, addr)
 }
 
 // tryListening accepts no connection.

@@ -157,7 +157,7 @@ func (h *controlHandler) conflicts(w http.ResponseWriter, _ *http.Request) {
 	reply(w, control.List[engine.Conflict]{Items: found})
 }
 
-// leave streams its progress if the client asks for that. Older clients do not.
+// leave streams its progress if the client asks for that. Any other client would take the first line for success.
 func (h *controlHandler) leave(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(io.Discard, r.Body) // only then does net/http notice a client that has gone
 	if r.URL.Query().Has("progress") {

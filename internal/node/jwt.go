@@ -21,8 +21,7 @@ type jwtRules struct {
 	keys     *jwks.Source // public keys; nil: no such tokens
 	issuer   string       // required value of iss; empty: any
 	audience []string     // aud must contain one of them; empty: any
-	// numbers says that whole numbers in the claim rooms are keys. Released versions ignore them,
-	// so this holds only in app mode.
+	// numbers says that whole numbers in the claim rooms are keys. That holds only in app mode.
 	numbers bool
 
 	subjectClaim string                              // empty: sub

@@ -43,7 +43,7 @@ func TestDefaultMemoryIsNotWritten(t *testing.T) {
 	}
 }
 
-// Release 7221f90 refuses unknown settings, so a backup has newer ones only if the operator uses them.
+// A release refuses unknown settings, so a backup has the defaults of only these, which every release knows.
 func TestEffectiveConfigSuitsTheLastRelease(t *testing.T) {
 	released := strings.Fields(`addr ops-addr data app-mode write-concern heartbeat-interval heartbeat-timeout compression
 		max-user-connections max-address-connections rate-limit max-message max-upload user-quota

@@ -21,7 +21,7 @@ type NodeFacts struct {
 	SilenceMS int64  `json:"silence_ms"`           // longest time without a sign of life on a real-time connection
 	Alone     string `json:"alone,omitempty"`      // the address for a proxy, of a node that is in no cluster
 
-	// The settings, in bytes. Older nodes send neither.
+	// The settings, in bytes.
 	MaxUpload  int64 `json:"max_upload"`
 	MaxMessage int   `json:"max_message"`
 }
