@@ -107,7 +107,7 @@ var (
 // A page about a task has one topic, and the README or the manual's index leads to each page. Commands count as words.
 func TestManualPages(t *testing.T) {
 	pages := readPages(t)
-	lookup := []string{"docs/run/troubleshooting.md", "docs/run/upgrade.md"}
+	lookup := []string{"docs/run/troubleshooting.md"}
 	for path, text := range pages {
 		folder := filepath.Dir(path)
 		if !slices.Contains([]string{"docs/use", "docs/run", "docs/build", "docs/develop", "docs/reference"}, folder) {

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Builds a release of the present commit in bin/release: programs for Linux and macOS, packages,
-# the TypeScript client, checksums, and notes from the commits since the release before. `make release` runs it.
+# the TypeScript client, checksums, and notes from the changelog. `make release` runs it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 
-# The previous release comes from the table of releases, because the first six have no tags.
-read -r previous previous_commit < <(sed -n 's/^| \(v[0-9.]*\) | \([0-9a-f]*\) |$/\1 \2/p' docs/run/upgrade.md | tail -n 1)
+# The previous release comes from the table of releases, because the first ones have no tags.
+previous=$(sed -n 's/^| \(v[0-9.]*\) | [0-9a-f]* |$/\1/p' docs/run/upgrade.md | tail -n 1)
 
 # Between releases the version is one that Go, npm and both kinds of packages sort between the two.
 version=$(git -c versionsort.suffix=- tag --points-at HEAD --sort=version:refname 'v[0-9]*' | tail -n 1)
@@ -72,10 +72,10 @@ done
 
 node web/client/pack.mjs bin/release "${version#v}" >/dev/null
 
-# Commits that change only tests and pages are no news to those who run klatch.
+# The notes are the first section of the changelog.
 {
 	printf '# klatch %s\n\nRead docs/run/upgrade.md before you upgrade. Changes since %s:\n\n' "$version" "$previous"
-	git log --no-merges --format='- %s' "$previous_commit..HEAD" -- . ':!docs' ':!*.md' ':!*_test.go' ':!*/testdata' | sort
+	awk '/^## / { sections++; next } sections == 1' CHANGELOG.md
 } >bin/release/notes.md
 
 cd bin/release

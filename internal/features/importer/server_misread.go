@@ -9,7 +9,7 @@ import (
 // v0.6.0 took the ObjectId(...) of mongoexport's CSV for a part of subjects and keys. Neither can change, and an
 // app may have adapted its tokens to them. So the operator decides, before an import adds a second copy of everything.
 
-const misreadRemedy = "To replace that import, follow \"Ids that v0.6.0 misread\" in docs/run/upgrade.md. To continue with those ids, add --verbatim-ids"
+const misreadRemedy = "To replace that import, follow \"Ids that v0.6.0 misread\" in CHANGELOG.md. To continue with those ids, add --verbatim-ids"
 
 func (p *planner) checkMisread(in planRequest) error {
 	for _, person := range in.People {
