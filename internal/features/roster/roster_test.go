@@ -32,14 +32,17 @@ type NewDuty struct {
 	Duty string `json:"duty" schema:"maxLength=40"`
 }
 
-func set(ctx context.Context, c *feature.Call, in NewDuty) (none feature.None, err error) {
-	_, err = c.Engine.Authorize(c.Who, c.Room, engine.RightPost)
-	if err := engine.FirstError(err, engine.CheckText("duty", in.Duty, 0, 40)); err != nil {
-		return none, err
+func set(ctx context.Context, c *feature.Call, in NewDuty) (feature.None, error) {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightPost); err != nil {
+		return feature.None{}, err
 	}
-	return none, c.Update(ctx, func(u *engine.Update) error {
+	if err := engine.CheckText("duty", in.Duty, 0, 40); err != nil {
+		return feature.None{}, err
+	}
+	err := c.Update(ctx, func(u *engine.Update) error {
 		return duties.Set(u, engine.OfUser(c.Who.User), c.Room.String(), in.Duty)
 	})
+	return feature.None{}, err
 }
 
 // RosterEntry is a member of a room.
@@ -57,22 +60,39 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (Roster, error) {
 	if err := role.UnmarshalText([]byte(c.Query.Get("role"))); err != nil {
 		return Roster{}, err
 	}
-	return feature.Page(c, func(after engine.ID, n int) (entries []RosterEntry, next engine.ID, err error) {
-		members, err := c.Engine.Store().Members(c.Room, after, n+1)
-		if len(members) > n {
-			members, next = members[:n], members[n-1].ID
-		}
-		for _, m := range members {
-			if role == engine.RoleNone || m.RoomRole == role {
-				duty, _, failed := duties.Get(c.Engine.Store(), engine.OfUser(m.ID), c.Room.String())
-				entries, err = append(entries, RosterEntry{m.Username, m.RoomRole, duty}), engine.FirstError(err, failed)
-			}
-		}
-		return entries, next, err
+	return feature.Page(c, func(after engine.ID, limit int) ([]RosterEntry, engine.ID, error) {
+		return readEntries(c, role, after, limit)
 	})
+}
+
+// readEntries returns the entries among some members, and the ID to continue after; zero at the end.
+func readEntries(c *feature.Call, role engine.Role, after engine.ID, limit int) ([]RosterEntry, engine.ID, error) {
+	members, err := c.Engine.Store().Members(c.Room, after, limit+1)
+	if err != nil {
+		return nil, engine.ID{}, err
+	}
+	var next engine.ID
+	if len(members) > limit {
+		members = members[:limit]
+		next = members[limit-1].ID
+	}
+	var entries []RosterEntry
+	for _, m := range members {
+		if role != engine.RoleNone && m.RoomRole != role {
+			continue
+		}
+		duty, _, err := duties.Get(c.Engine.Store(), engine.OfUser(m.ID), c.Room.String())
+		if err != nil {
+			return nil, engine.ID{}, err
+		}
+		entries = append(entries, RosterEntry{Username: m.Username, Role: m.RoomRole, Duty: duty})
+	}
+	return entries, next, nil
 }
 
 // Rows implements feature.Table.
 func (r *Roster) Rows() [][]string {
-	return feature.Rows("USERNAME,ROLE,DUTY", r.Items, func(e RosterEntry) []string { return []string{e.Username, e.Role.String(), e.Duty} })
+	return feature.Rows("USERNAME,ROLE,DUTY", r.Items, func(e RosterEntry) []string {
+		return []string{e.Username, e.Role.String(), e.Duty}
+	})
 }
