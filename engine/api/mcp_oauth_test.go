@@ -14,7 +14,6 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/oauthex"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -190,7 +189,6 @@ func TestMCPGrantIsNoAdministrator(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, nil)
 	n.startOAuth(t)
-	groups.Install(n.engine)
 	admin, ann := n.admin(t), n.user(t, "ann")
 	for room, rules := range map[string]object{"news": {"announcement": true}, "slow": {"slow_mode_s": 60}} {
 		ann.room(room, false)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -35,7 +34,6 @@ func reply(t *testing.T, x *enginetest.Team, author *engine.Identity, root engin
 
 func TestNothingDisplacesAMentionByName(t *testing.T) {
 	x, _, after := digestsOfBob(t)
-	groups.Install(x.Engine)
 	x.Do(enginetest.As(x.Root), "adminSetGroup", `{"name":"design","add":["bob"]}`)
 	for _, c := range []struct {
 		flood string

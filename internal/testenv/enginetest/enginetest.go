@@ -22,6 +22,8 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/formernames"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lib/password"
@@ -84,6 +86,8 @@ func (n *Node) Start(cfg engine.Config) *Node {
 	cfg.Password = cmp.Or(cfg.Password, password.Cost{MemoryKiB: 8, Passes: 1, Lanes: 1})
 	e, err := engine.Open(cfg)
 	n.Must(err)
+	groups.Install(e) // as on a node, posts resolve these mentions
+	formernames.Install(e)
 	if n.Engine == nil {
 		n.t.Cleanup(n.Stop) // again, to stop before the cleanup of what cfg uses
 	}

@@ -14,7 +14,6 @@ import (
 // The payloads have the fields that these tools' sources send.
 func TestWhomToolsNotify(t *testing.T) {
 	x := enginetest.NewTeam(t, Feature, groups.Feature)
-	groups.Install(x.Engine)
 	x.Do(enginetest.As(x.Root), "adminSetGroup", `{"name":"oncall","add":["bob"]}`)
 	w, err := add(t.Context(), &feature.Call{Engine: x.Engine, Who: operator}, NewIncomingWebhook{Room: "tea"})
 	must(t, err)
