@@ -58,7 +58,7 @@ func (p NodeProblem) key() string {
 // NodeProblems is the list of problems, critical ones first.
 type NodeProblems struct {
 	Problems   []NodeProblem `json:"problems"`
-	Unchecked  []string      `json:"unchecked"`  // members that do not report: they are out of reach, or run v0.5.0 or older
+	Unchecked  []string      `json:"unchecked"`  // members that do not report: they are out of reach
 	Subscribed bool          `json:"subscribed"` // the caller gets direct messages
 }
 

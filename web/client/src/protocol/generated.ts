@@ -2026,7 +2026,7 @@ export interface NodeProblem {
 /** The list of problems, critical ones first */
 export interface NodeProblems {
   problems: NodeProblem[];
-  /** Members that do not report: they are out of reach, or run v0.5.0 or older */
+  /** Members that do not report: they are out of reach */
   unchecked: string[];
   /** The caller gets direct messages */
   subscribed: boolean;
