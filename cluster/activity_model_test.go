@@ -187,7 +187,7 @@ func (a *activityModel) step(n *node, rng *rand.Rand, known []*modelMessage, cha
 		_, err = n.Delete(ctx, a.users[target.author], target.room, target.id)
 		target.gone = true
 	case op == 8:
-		_, err = n.MarkRead(ctx, a.users[user], target.room, target.id)
+		_, err = n.MoveMarker(ctx, a.users[user], target.room, target.id, false)
 		mark(target.room)
 	case op == 9 && target.root.IsZero() && first(userAndID{user, target.id}):
 		follow := rng.IntN(2) == 0
@@ -234,7 +234,7 @@ func runActivityModel(t *testing.T, rng *rand.Rand) {
 		a.messages = append(a.messages, &modelMessage{id: m.ID, room: room})
 		for user, who := range a.users { // else a first post in the direct room would move the marker
 			if slices.Contains(a.roomsOf(user), room) {
-				_, err = first.MarkRead(t.Context(), who, room, m.ID)
+				_, err = first.MoveMarker(t.Context(), who, room, m.ID, false)
 				must(err)
 				a.markers[userAndID{user, room}] = m.ID
 			}

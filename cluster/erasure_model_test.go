@@ -133,7 +133,7 @@ func (m *erasureModel) phase(expiry bool) {
 		case d < 21 && p.word != "" && !changed[id]:
 			_, err = n.React(ctx, who, p.room, id, "👍", m.rng.IntN(3) == 0)
 		case d < 27:
-			_, err = n.MarkRead(ctx, who, p.room, id)
+			_, err = n.MoveMarker(ctx, who, p.room, id, false)
 		case d < 28 && expiry:
 			for more := true; more && err == nil; {
 				_, more, err = n.Expire(ctx, p.room, id.Time())

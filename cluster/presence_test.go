@@ -120,7 +120,7 @@ func TestPresenceOverNodes(t *testing.T) {
 	// So do read markers, before they are stored.
 	m, _, err := b.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "read me"})
 	if err == nil {
-		err = bobThere.MarkRead(room, m.ID)
+		err = bobThere.MoveMarkerSoon(room, m.ID, false)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -30,7 +30,7 @@ func (n *node) backUp() []byte {
 func restored(t *testing.T, b []byte) (vfs.FS, engine.Origin) {
 	t.Helper()
 	disk := vfs.NewMem()
-	_, origin, err := backup.Restore(t.Context(), backup.OpenTar(bytes.NewReader(b)), "data", storage.Options{FS: disk, Memory: 8 << 20}, nil)
+	_, origin, err := backup.Restore(t.Context(), backup.OpenTar(bytes.NewReader(b)), "data", storage.Options{FS: disk, Memory: 8 << 20}, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

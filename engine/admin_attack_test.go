@@ -139,7 +139,7 @@ func TestDeletedStaysOut(t *testing.T) {
 			t.Errorf("a deleted account is %s: %v", what, err)
 		}
 	}
-	if rooms, _, err := rooms.JoinedRooms(n.Engine, bob.User, engine.ID{}, 10); err != nil || len(rooms) > 0 {
+	if rooms, _, err := n.Engine.RoomsInScope(&engine.Identity{User: bob.User}, engine.ID{}, 10); err != nil || len(rooms) > 0 {
 		t.Errorf("the account is in %d rooms, %v", len(rooms), err)
 	}
 }

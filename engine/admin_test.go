@@ -76,7 +76,7 @@ func TestI9Administration(t *testing.T) {
 			return err
 		},
 		"IssueToken": func(who *engine.Identity) error {
-			_, _, _, err := accounts.IssueToken(bg, n.Engine, who, nothing, "", 0)
+			_, _, _, err := accounts.IssueBotToken(bg, n.Engine, who, nothing, accounts.BotToken{})
 			return err
 		},
 		"AllRooms": func(who *engine.Identity) error {
@@ -114,7 +114,7 @@ func TestI9Administration(t *testing.T) {
 			return err
 		},
 		"MakeInvite": func(who *engine.Identity) error {
-			_, _, _, err := invites.MakeInvite(bg, n.Engine, who, false, "", 0)
+			_, _, _, err := invites.Invite(bg, n.Engine, who, invites.NewInvite{})
 			return err
 		},
 		"Invites": func(who *engine.Identity) error { _, err := invites.List(n.Engine, who); return err },
@@ -329,7 +329,7 @@ func TestDeleteAccount(t *testing.T) {
 	if err != nil || !a.Deleted || a.Password || !strings.HasPrefix(a.Username, "deleted-") {
 		t.Errorf("%+v, %v", a, err)
 	}
-	if rooms, _, err := rooms.JoinedRooms(n.Engine, bob.User, engine.ID{}, 10); err != nil || len(rooms) > 0 {
+	if rooms, _, err := n.Engine.RoomsInScope(&engine.Identity{User: bob.User}, engine.ID{}, 10); err != nil || len(rooms) > 0 {
 		t.Errorf("the account is in %d rooms, %v", len(rooms), err)
 	}
 	if list, err := accounts.SessionsOf(n.Engine, root, bob.User); err != nil || len(list) > 0 {
@@ -388,7 +388,7 @@ func TestBotTokens(t *testing.T) {
 	if err != nil || bot.Password {
 		t.Fatal(bot, err)
 	}
-	token, s, _, err := accounts.IssueToken(bg, n.Engine, root, bot.ID, "build server", 48*time.Hour)
+	token, s, _, err := accounts.IssueBotToken(bg, n.Engine, root, bot.ID, accounts.BotToken{Label: "build server", Lifetime: 48 * time.Hour})
 	if err != nil || s.Agent != "build server" || s.Expires-s.At < engine.Time(47*time.Hour/time.Millisecond) {
 		t.Fatal(s, err)
 	}
@@ -407,15 +407,15 @@ func TestBotTokens(t *testing.T) {
 	if _, err := accounts.RevokeSessionOf(bg, n.Engine, root, ann.User, s.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("another user's token: %v", err)
 	}
-	if _, _, _, err := accounts.IssueToken(bg, n.Engine, root, ann.User, "", 0); engine.AsError(err).Code != engine.CodeConflict {
+	if _, _, _, err := accounts.IssueBotToken(bg, n.Engine, root, ann.User, accounts.BotToken{}); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("a token for a person: %v", err)
 	}
 	for range accounts.SignInLimit {
-		if _, _, _, err := accounts.IssueToken(bg, n.Engine, root, bot.ID, "", 0); err != nil {
+		if _, _, _, err := accounts.IssueBotToken(bg, n.Engine, root, bot.ID, accounts.BotToken{}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, _, _, err := accounts.IssueToken(bg, n.Engine, root, bot.ID, "", 0); engine.AsError(err).Code != engine.CodeConflict {
+	if _, _, _, err := accounts.IssueBotToken(bg, n.Engine, root, bot.ID, accounts.BotToken{}); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("one token too many: %v", err)
 	}
 	r, err = accounts.RevokeSessionsOf(bg, n.Engine, root, bot.ID)

@@ -33,7 +33,7 @@ const (
 	maxDataDepth = 16      // arrays and objects inside each other; decoders of clients have limits too
 )
 
-// AppData is any JSON value, as text; empty for none. Unlike json.RawMessage it is comparable.
+// AppData is any JSON value, as text; empty for none.
 type AppData string
 
 // MarshalJSON implements json.Marshaler.

@@ -131,7 +131,7 @@ func TestSystemMessages(t *testing.T) {
 	n.ok(err)
 	writer{n, ann, m}.wantStored("packing", engine.StreamFinished)
 
-	_, _, _, err = accounts.IssueToken(t.Context(), n.Engine, operator, m.User, "", 0)
+	_, _, _, err = accounts.IssueBotToken(t.Context(), n.Engine, operator, m.User, accounts.BotToken{})
 	n.refusedAs(err, engine.CodeConflict, "")
 	_, _, err = accounts.ChangeAccount(t.Context(), n.Engine, operator, m.User, accounts.AccountChange{Password: new("correct horse")})
 	n.refusedAs(err, engine.CodeConflict, "")

@@ -92,7 +92,7 @@ func TestRegistrationModes(t *testing.T) {
 		if _, err := register("walk-in", ""); (err == nil) != (mode == engine.RegistrationOpen) {
 			t.Errorf("%s: without an invite: %v", mode, err)
 		}
-		invite, _, _, err := invites.MakeInvite(bg, n.Engine, &engine.Identity{User: root.ID}, false, "", 0)
+		invite, _, _, err := invites.Invite(bg, n.Engine, &engine.Identity{User: root.ID}, invites.NewInvite{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -159,7 +159,7 @@ func TestAmbiguousRoomName(t *testing.T) {
 	a.refused("the backend's look-up", err, errConflict)
 	a.bounces(buyer, "order-31", errConflict)
 	id := a.signIn(buyer).User
-	if rooms, _, err := rooms.JoinedRooms(a.Engine, id, engine.ID{}, 10); err != nil || len(rooms) > 0 {
+	if rooms, _, err := a.Engine.RoomsInScope(&engine.Identity{User: id}, engine.ID{}, 10); err != nil || len(rooms) > 0 {
 		t.Errorf("the claim joined %v: %v", rooms, err)
 	}
 
@@ -382,7 +382,7 @@ func TestAppModeRights(t *testing.T) {
 	a := openAppOn(t, fs, true)
 	room := a.create(rooms.NewRoom{Name: "order-7"})
 	ann, bob := a.signIn(a.token("ann", "order-7")), a.signIn(a.token("bob", "order-7"))
-	if rooms, _, err := rooms.JoinedRooms(a.Engine, ann.User, engine.ID{}, 10); err != nil || len(rooms) != 1 || !rooms[0].Private {
+	if rooms, _, err := a.Engine.RoomsInScope(&engine.Identity{User: ann.User}, engine.ID{}, 10); err != nil || len(rooms) != 1 || !rooms[0].Private {
 		t.Errorf("a new account is in %+v: %v", rooms, err)
 	}
 	for what, err := range map[string]error{

@@ -34,7 +34,7 @@ func TestPasswordLink(t *testing.T) {
 		t.Errorf("a short password: %v", err)
 	}
 	clock.Forward(time.Hour)
-	invite, _, _, err := invites.MakeInvite(bg, n.Engine, root, false, "", 0)
+	invite, _, _, err := invites.Invite(bg, n.Engine, root, invites.NewInvite{})
 	if err != nil {
 		t.Fatal(err)
 	}

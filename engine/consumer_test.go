@@ -456,7 +456,7 @@ func TestConsumerIgnoresImportsAndRestores(t *testing.T) {
 			var file bytes.Buffer
 			_, err := backup.Make(bg, backup.Source{Store: from, Version: "v1", Now: time.Now}, backup.NewTar(&file), nil)
 			noError(t, err)
-			_, _, err = backup.Restore(bg, backup.OpenTar(&file), "data", options(to), nil)
+			_, _, err = backup.Restore(bg, backup.OpenTar(&file), "data", options(to), nil, nil)
 			noError(t, err)
 		},
 	} {

@@ -114,7 +114,7 @@ func TestEditDeleteReactRead(t *testing.T) {
 	if err != nil || len(got.Reactions) != 1 || !got.Reactions[0].Me || got.Reactions[0].Count != 1 {
 		t.Errorf("message is %+v, %v", got, err)
 	}
-	if _, err := n.MarkRead(bg, bob, room, m.ID); err != nil {
+	if _, err := n.MoveMarker(bg, bob, room, m.ID, false); err != nil {
 		t.Fatal(err)
 	}
 	if v, err = n.Room(bob, room); err != nil || v.Unread != 0 || v.Mentions != 0 || v.LastRead != m.ID {

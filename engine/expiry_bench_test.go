@@ -109,7 +109,7 @@ func BenchmarkRetention(b *testing.B) {
 				}
 			}
 			if err == nil {
-				_, err = c.MarkRead(ctx, reader, m.Room, m.ID)
+				_, err = c.MoveMarker(ctx, reader, m.Room, m.ID, false)
 			}
 			return err
 		})

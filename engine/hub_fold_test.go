@@ -81,7 +81,7 @@ func TestReplayReadsEachSubjectOnce(t *testing.T) {
 	for _, who := range h.people[:100] {
 		h.Succeeds(h.React(bg, who, h.room, m.ID, "👍", false))
 		h.Succeeds(h.operate("voteInPoll", who, m, `{"options":[1]}`))
-		h.Succeeds(h.MarkRead(bg, who, h.room, m.ID))
+		h.Succeeds(h.MoveMarker(bg, who, h.room, m.ID, false))
 		h.Succeeds(h.operate("changeProfile", who, engine.Message{}, `{"status":"here"}`))
 	}
 	check := func(n *node) {

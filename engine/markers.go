@@ -14,7 +14,7 @@ import (
 //
 // # Data flow
 //
-// Session.MarkRead checks a marker and puts it into the table of pending markers. The hub sends
+// Session.MoveMarkerSoon checks a marker and puts it into the table of pending markers. The hub sends
 // it to the sessions that want it (hub_markers.go), and the peers receive it like a typing
 // notice. They put it into their own tables, but never store it. Queries take the newer of the
 // pending and the stored marker, and each change of the table invalidates cached responses. Once
@@ -26,7 +26,7 @@ import (
 //   - A marker is stored within markerDelay ticks. It is stored at the next tick if its room is
 //     direct or a session of its user ends, and before Drain or Close returns. While the node
 //     takes no writes, new markers are refused and pending ones wait.
-//   - A crash loses the markers that are pending, and no others. Engine.MarkRead stores its marker
+//   - A crash loses the markers that are pending, and no others. Engine.MoveMarker stores its marker
 //     before it returns, whatever is pending.
 //   - A marker is dropped if its user has left, or its room or user was deleted, when it is due.
 //   - A relay may be dropped, and earlier versions ignore it. The sessions and queries of such a
@@ -75,13 +75,10 @@ func newMarkers(e *Engine) *markers {
 	return &markers{engine: e, pending: map[ID][]pendingMarker{}, limit: maxPendingMarkers, stop: make(chan struct{}), stopped: make(chan struct{})}
 }
 
-// MarkRead moves the user's read marker forward to a message, like Engine.MarkRead, but does not
-// wait until it is stored. Sessions and queries see the marker at once; a crash may lose those of
-// the last 30 seconds.
-func (s *Session) MarkRead(room, id ID) error { return s.engine.MoveMarkerSoon(s, room, id, s.watches) }
-
-// MoveMarkerSoon is Session.MarkRead with the keepMark of MoveMarker.
-func (e *Engine) MoveMarkerSoon(s *Session, room, id ID, keepMark bool) error {
+// MoveMarkerSoon is Engine.MoveMarker, but does not wait until the marker is stored. Sessions and queries
+// see it at once; a crash may lose those of the last 30 seconds.
+func (s *Session) MoveMarkerSoon(room, id ID, keepMark bool) error {
+	e := s.engine
 	if !keepMark {
 		if reached, _ := reachesMark(e.store, room, s.identity.User, id); reached { // after an error the next marker does
 			return s.storeMarker(room, id, keepMark)

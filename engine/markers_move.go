@@ -2,13 +2,8 @@ package engine
 
 import "context"
 
-// MarkRead moves the caller's read marker forward to a message. It never moves backwards. It also
-// reads the messages up to that one which the caller has marked as unread.
-func (e *Engine) MarkRead(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
-	return e.MoveMarker(ctx, who, room, id, false)
-}
-
-// MoveMarker is MarkRead. With keepMark, what the caller has marked as unread stays so.
+// MoveMarker moves the caller's read marker forward to a message. It never moves backwards. Unless keepMark
+// is set, it also reads the messages up to that one which the caller has marked as unread.
 func (e *Engine) MoveMarker(ctx context.Context, who *Identity, room, id ID, keepMark bool) (Receipt, error) {
 	if _, _, err := e.Enter(who, room, ActSignal); err != nil {
 		return Receipt{}, err

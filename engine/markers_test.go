@@ -36,7 +36,7 @@ func (n *node) connectOptedOut(w engine.Wire, who *engine.Identity, cursor strin
 
 func (c *client) markRead(m engine.Message) {
 	c.t.Helper()
-	if err := c.session.MarkRead(m.Room, m.ID); err != nil {
+	if err := c.session.MoveMarkerSoon(m.Room, m.ID, false); err != nil {
 		c.t.Fatal(err)
 	}
 }
@@ -57,7 +57,7 @@ func (c *client) wantMarkers(of *engine.Identity, want ...engine.Message) {
 
 func (n *node) markRead(who *engine.Identity, m engine.Message) {
 	n.t.Helper()
-	if _, err := n.MarkRead(bg, who, m.Room, m.ID); err != nil {
+	if _, err := n.MoveMarker(bg, who, m.Room, m.ID, false); err != nil {
 		n.t.Fatal(err)
 	}
 }
@@ -267,17 +267,17 @@ func TestMarkersNeedAMemberAndAMessage(t *testing.T) {
 	page.markRead(s.m[0])
 	elsewhere := s.AddPost(s.ann, s.AddRoom("other", s.ann, s.bob), "x")
 	page.markRead(elsewhere)
-	if err := page.session.MarkRead(s.lobby, elsewhere.ID); !errors.Is(err, engine.ErrNotFound) {
+	if err := page.session.MoveMarkerSoon(s.lobby, elsewhere.ID, false); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a message of another room: %v", err)
 	}
-	if err := s.connect(s.AddUser("eve"), "").session.MarkRead(s.lobby, s.m[0].ID); !errors.Is(err, engine.ErrForbidden) {
+	if err := s.connect(s.AddUser("eve"), "").session.MoveMarkerSoon(s.lobby, s.m[0].ID, false); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("a user who is no member: %v", err)
 	}
 	s.connect(s.ann, "").markRead(s.m[1]) // now the hub knows the message
 	if _, err := rooms.Leave(bg, s.Engine, s.bob, s.lobby); err != nil {
 		t.Fatal(err)
 	}
-	if err := page.session.MarkRead(s.lobby, s.m[1].ID); !errors.Is(err, engine.ErrForbidden) {
+	if err := page.session.MoveMarkerSoon(s.lobby, s.m[1].ID, false); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("a user who has left: %v", err)
 	}
 }
@@ -321,7 +321,7 @@ func TestMarkersWaitWhileTheNodeTakesNoWrites(t *testing.T) {
 	s := newMarkerScene(openNode(t, func(c *engine.Config) { c.Peers = p }))
 	s.connect(s.bob, "").markRead(s.m[0])
 	p.set(func() { p.refusal = engine.ErrUnavailable })
-	if err := s.connect(s.ann, "").session.MarkRead(s.lobby, s.m[0].ID); !errors.Is(err, engine.ErrUnavailable) {
+	if err := s.connect(s.ann, "").session.MoveMarkerSoon(s.lobby, s.m[0].ID, false); !errors.Is(err, engine.ErrUnavailable) {
 		t.Errorf("a new marker: %v", err)
 	}
 	s.TickMarkers(engine.MarkerDelay)
@@ -381,7 +381,7 @@ func BenchmarkMarker(b *testing.B) {
 			m = n.AddPost(members[0], room, "x")
 			b.StartTimer()
 		}
-		if err := sessions[i%len(sessions)].MarkRead(room, m.ID); err != nil {
+		if err := sessions[i%len(sessions)].MoveMarkerSoon(room, m.ID, false); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -124,7 +124,7 @@ func TestSubjectsOfProviders(t *testing.T) {
 			t.Errorf("%s is %+v, want %s: %v", sub, u, want, err)
 		}
 		seen[u.ID] = sub
-		if rooms, _, err := rooms.JoinedRooms(n.Engine, u.ID, engine.ID{}, 10); err != nil || len(rooms) != 1 || rooms[0].Name != "tea" {
+		if rooms, _, err := n.Engine.RoomsInScope(&engine.Identity{User: u.ID}, engine.ID{}, 10); err != nil || len(rooms) != 1 || rooms[0].Name != "tea" {
 			t.Errorf("%s is in %+v, %v", sub, rooms, err)
 		}
 	}

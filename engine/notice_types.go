@@ -47,7 +47,7 @@ type Located interface {
 // MarkerFilter is a Conn whose client may opt out of the read markers of other users.
 type MarkerFilter interface {
 	// DirectMarkersOnly reports whether the session receives only its own user's markers and
-	// those of direct rooms and of private rooms of up to four. Such a session gets no echo of its calls of Session.MarkRead.
+	// those of direct rooms and of private rooms of up to four. Such a session gets no echo of its calls of Session.MoveMarkerSoon.
 	DirectMarkersOnly() bool
 }
 

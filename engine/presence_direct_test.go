@@ -60,7 +60,7 @@ func TestI9PresenceInDirectRooms(t *testing.T) {
 	shows(toCat, cat, "")
 	shows(toDan, dan, engine.Busy)
 
-	if _, err := n.MarkRead(bg, bob, toBob, first.ID); err != nil {
+	if _, err := n.MoveMarker(bg, bob, toBob, first.ID, false); err != nil {
 		t.Fatal(err)
 	}
 	n.AddPost(cat, toCat, "hello")

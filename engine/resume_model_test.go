@@ -138,7 +138,7 @@ func (m *resumeModel) visit(v *roomsView, n *node, whole bool) {
 
 // enter takes the list of rooms that came with ready, and loads those that are new.
 func (m *resumeModel) enter(v *roomsView, n *node) {
-	joined, _, err := rooms.JoinedRooms(n.Engine, v.who.User, engine.ID{}, 100)
+	joined, _, err := n.Engine.RoomsInScope(&engine.Identity{User: v.who.User}, engine.ID{}, 100)
 	if err != nil {
 		m.t.Fatal(err)
 	}

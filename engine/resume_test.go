@@ -362,10 +362,10 @@ func TestI3ReadMarkersNeverGoBack(t *testing.T) {
 	first, second := a.AddPost(ann, room, "first"), a.AddPost(ann, room, "second")
 	cursor := a.Position().String()
 	hand(t, a, b)
-	if _, err := a.MarkRead(bg, ann, room, second.ID); err != nil {
+	if _, err := a.MoveMarker(bg, ann, room, second.ID, false); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.MarkRead(bg, ann, room, first.ID); err != nil {
+	if _, err := b.MoveMarker(bg, ann, room, first.ID, false); err != nil {
 		t.Fatal(err)
 	}
 	live := a.connect(ann, "")

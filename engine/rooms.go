@@ -50,7 +50,8 @@ func (e *Engine) ViewOf(r Room, role Role, user ID) (RoomView, error) {
 	return v, err
 }
 
-// RoomsInScope is JoinedRooms within the scope of the caller's token.
+// RoomsInScope lists the caller's rooms within the scope of their token, in order of ID, after a given one.
+// next is the ID to continue after; zero at the end.
 func (e *Engine) RoomsInScope(who *Identity, after ID, limit int) (rooms []RoomView, next ID, err error) {
 	ms, err := e.MembershipsOf(who, after, limit+1)
 	if err != nil {

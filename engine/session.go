@@ -22,7 +22,6 @@ type Session struct {
 	allMarkers bool // see MarkerFilter
 	limited    bool // its token is limited to rooms
 	guest      bool // as Ready said
-	watches    bool // likewise
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	hasArchived bool // for Ready
@@ -63,7 +62,6 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	s.bulk, _ = conn.(bulkConn)
 	if w, ok := conn.(watchingConn); ok && !who.scope.Limited() { // it gets the plain notices, which have no profiles and no other rooms
 		s.watch = w.FirstWatch()
-		s.watches = s.watch != nil
 		s.suspendCursors()
 	}
 	s.status.Store(Online)

@@ -188,8 +188,6 @@ type Store interface {
 
 	// Index starts to index messages in the background, until the store is closed.
 	Index()
-	// Indexed returns how many events of the log the index has, and how many there are.
-	Indexed() (done, all uint64)
 	// Search finds messages in the rooms of a query. It first waits a moment for the index to
 	// reach the store's position.
 	Search(ctx context.Context, q *SearchQuery, reader ID) (SearchPage, error)

@@ -51,7 +51,7 @@ func backedUp(t testing.TB, s *storage.Store) ([]byte, error) {
 func restored(t testing.TB, stream []byte) *storage.Store {
 	t.Helper()
 	disk := vfs.NewMem()
-	if _, _, err := backup.Restore(t.Context(), backup.OpenTar(bytes.NewReader(stream)), data, options(disk), nil); err != nil {
+	if _, _, err := backup.Restore(t.Context(), backup.OpenTar(bytes.NewReader(stream)), data, options(disk), nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	return open(t, disk)
@@ -373,7 +373,7 @@ func TestTogetherCrash(t *testing.T) {
 				return
 			}
 			left := crashed(vfs.NewMem(), rng, 150, func(disk vfs.FS) {
-				if _, _, err := backup.Restore(context.Background(), backup.OpenTar(bytes.NewReader(stream)), data, options(disk), nil); err != nil {
+				if _, _, err := backup.Restore(context.Background(), backup.OpenTar(bytes.NewReader(stream)), data, options(disk), nil, nil); err != nil {
 					t.Fatal(err)
 				}
 			})

@@ -205,7 +205,7 @@ func unpack(ctx context.Context, c *cli.Context, from, data string, want func(en
 		return u, err
 	}
 	defer shut()
-	sum, origin, err := backup.RestoreOnly(ctx, a, data, toolOptions(), tell, want)
+	sum, origin, err := backup.Restore(ctx, a, data, toolOptions(), tell, want)
 	return unpacked{origin: origin, from: sum.Node, events: sum.Events, lacks: sum.Lacks(), causes: sum.Causes, sha256: sum.SHA256}, err
 }
 

@@ -88,7 +88,7 @@ func manyStarts(t *testing.T, simulate func(*site, *node)) {
 	_, err := backup.Make(t.Context(), backup.Source{Store: n.store, Now: time.Now}, backup.NewTar(&tar), nil)
 	must(t, err)
 	fs := vfs.NewCrashableMem()
-	_, _, err = backup.Restore(t.Context(), backup.OpenTar(&tar), n.Dir, storage.Options{FS: fs}, nil)
+	_, _, err = backup.Restore(t.Context(), backup.OpenTar(&tar), n.Dir, storage.Options{FS: fs}, nil, nil)
 	must(t, err)
 	alone(t, fs).has(c)
 }

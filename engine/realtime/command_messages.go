@@ -105,7 +105,7 @@ func (c *connection) read(f *frame) (any, error) {
 	// out gets one even without a ref.
 	_, socketIO := c.link.(*socketIOLink)
 	if s := c.session.Load(); s != nil && f.Ref == nil && (socketIO || c.directMarkers) {
-		return nil, c.handler.engine.MoveMarkerSoon(s, room, id, keepMark)
+		return nil, s.MoveMarkerSoon(room, id, keepMark)
 	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
 		return c.handler.engine.MoveMarker(ctx, c.who, room, id, keepMark)

@@ -76,7 +76,7 @@ func TestMarkersOptionOfTheGoClient(t *testing.T) {
 	m := n.post(ann, n.room("lobby", ann, bob), "x")
 	c := n.dial(ann, client.JSON, "", func(c *client.Config) { c.DirectMarkersOnly = true })
 	for _, who := range []account{bob, ann} {
-		if _, err := n.engine.MarkRead(t.Context(), who.who, m.Room, m.ID); err != nil {
+		if _, err := n.engine.MoveMarker(t.Context(), who.who, m.Room, m.ID, false); err != nil {
 			t.Fatal(err)
 		}
 	}

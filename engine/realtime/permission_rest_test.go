@@ -268,7 +268,7 @@ func (s *scene) invitation(p permission) string {
 	if !strings.Contains(p.target, "{invite}") {
 		return ""
 	}
-	_, i, _, err := invites.MakeInvite(testContext(s.t), s.engine, engine.TheOperator, false, "", time.Hour)
+	_, i, _, err := invites.Invite(testContext(s.t), s.engine, engine.TheOperator, invites.NewInvite{Lifetime: time.Hour})
 	noError(s.t, err)
 	return i.ID.String()
 }

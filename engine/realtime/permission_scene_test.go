@@ -103,7 +103,7 @@ func (h *house) bot(t *testing.T) account {
 
 func (h *house) botToken(t *testing.T, bot engine.ID) string {
 	t.Helper()
-	token, _, _, err := accounts.IssueToken(testContext(t), h.engine, engine.TheOperator, bot, "test", time.Hour)
+	token, _, _, err := accounts.IssueBotToken(testContext(t), h.engine, engine.TheOperator, bot, accounts.BotToken{Label: "test", Lifetime: time.Hour})
 	noError(t, err)
 	return token
 }

@@ -35,7 +35,7 @@ import (
 // frame is answered by an ack with its result or by an error, either with its ref
 // if it had one. Frames may follow each other without waiting; all but posts and gets
 // are done one after the other. With markers=direct, a read without ref gets no ack
-// and is stored later (see engine.Session.MarkRead).
+// and is stored later (see engine.Session.MoveMarkerSoon).
 //
 // The server closes with the codes of engine.CloseCode. After all but 4001, 4002
 // and 4009 a client comes back, with backoff, jitter and its last cursor.

@@ -22,7 +22,7 @@ func TestResumeAfterMarkers(t *testing.T) {
 		cursor := n.engine.Position().String()
 		n.post(ann, own, "missed")
 		for _, m := range posts {
-			if _, err := n.engine.MarkRead(t.Context(), &engine.Identity{User: ann.ID}, m.Room, m.ID); err != nil {
+			if _, err := n.engine.MoveMarker(t.Context(), &engine.Identity{User: ann.ID}, m.Room, m.ID, false); err != nil {
 				t.Fatal(err)
 			}
 		}

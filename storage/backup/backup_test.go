@@ -95,7 +95,7 @@ func TestPrivateModes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := Restore(context.Background(), a, data, storage.Options{Memory: 4 << 20}, nil); err != nil {
+	if _, _, err := Restore(context.Background(), a, data, storage.Options{Memory: 4 << 20}, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	for _, root := range []string{dir, filepath.Join(data, restoredDir)} {
@@ -156,7 +156,7 @@ func TestCancelled(t *testing.T) {
 		t.Errorf("%v is left", names)
 	}
 	a := OpenTar(bytes.NewReader(k.tar(t)))
-	if _, _, err := Restore(ctx, a, "/data", storage.Options{FS: disk, Memory: 4 << 20}, nil); !errors.Is(err, context.Canceled) {
+	if _, _, err := Restore(ctx, a, "/data", storage.Options{FS: disk, Memory: 4 << 20}, nil, nil); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 	if names := left(t, disk, "/data"); len(names) > 0 {

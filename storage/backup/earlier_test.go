@@ -81,7 +81,7 @@ func TestShared(t *testing.T) {
 	archive, err := OpenDirectory(vfs.Default, filepath.Join(home, "running"))
 	noError(t, err)
 	dir := filepath.Join(t.TempDir(), "data")
-	_, _, err = Restore(t.Context(), archive, dir, storage.Options{Memory: 8 << 20, Reserve: -1}, nil)
+	_, _, err = Restore(t.Context(), archive, dir, storage.Options{Memory: 8 << 20, Reserve: -1}, nil, nil)
 	noError(t, err)
 	for h, content := range want {
 		if got, err := os.ReadFile(filepath.Join(dir, files.Dir, files.Path(h))); err != nil || !bytes.Equal(got, content) {

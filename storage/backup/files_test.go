@@ -88,7 +88,7 @@ func TestFilesAreRestored(t *testing.T) {
 	noError(t, err)
 	for name, archive := range map[string]Archive{"stream": OpenTar(&stream), "directory": directory} {
 		dir := filepath.Join(t.TempDir(), "data")
-		_, _, err := Restore(t.Context(), archive, dir, storage.Options{Memory: 8 << 20, Reserve: -1}, nil)
+		_, _, err := Restore(t.Context(), archive, dir, storage.Options{Memory: 8 << 20, Reserve: -1}, nil, nil)
 		noError(t, err)
 		for h, content := range want {
 			got, err := os.ReadFile(filepath.Join(dir, files.Dir, files.Path(h)))

@@ -198,7 +198,7 @@ func mustName(t testing.TB, err error, part string) {
 }
 
 func restoreTar(b []byte, fs vfs.FS, dir string) (Summary, engine.Origin, error) {
-	return Restore(context.Background(), OpenTar(bytes.NewReader(b)), dir, storage.Options{FS: fs, Memory: 4 << 20, Reserve: -1}, nil)
+	return Restore(context.Background(), OpenTar(bytes.NewReader(b)), dir, storage.Options{FS: fs, Memory: 4 << 20, Reserve: -1}, nil, nil)
 }
 
 // left lists what is in a directory.

@@ -72,7 +72,7 @@ func TestSourceFailsWithinAFile(t *testing.T) {
 	noError(t, errors.Join(err, os.WriteFile(filepath.Join(dir, manifestName), manifest, 0o600)))
 	archive, err := OpenDirectory(vfs.Default, dir)
 	noError(t, err)
-	sum, _, err := Restore(t.Context(), archive, data, storage.Options{Memory: 8 << 20, Reserve: -1}, nil)
+	sum, _, err := Restore(t.Context(), archive, data, storage.Options{Memory: 8 << 20, Reserve: -1}, nil, nil)
 	if err != nil || len(sum.Lacks()) != 2 {
 		t.Fatalf("the restore lacks %v, %v", sum.Lacks(), err)
 	}
@@ -116,7 +116,7 @@ func TestFailedRestoreKeepsMount(t *testing.T) {
 	stream.Truncate(stream.Len() - 1)
 	data := t.TempDir()
 	noError(t, os.MkdirAll(filepath.Join(data, files.Dir, "lost+found"), 0o700))
-	_, _, err = Restore(t.Context(), OpenTar(&stream), data, storage.Options{Memory: 8 << 20, Reserve: -1}, nil)
+	_, _, err = Restore(t.Context(), OpenTar(&stream), data, storage.Options{Memory: 8 << 20, Reserve: -1}, nil, nil)
 	var damage *DamageError
 	if left, _ := filepath.Glob(filepath.Join(data, "*", "*")); !errors.As(err, &damage) || len(left) != 1 || filepath.Base(left[0]) != "lost+found" {
 		t.Errorf("%q is left, %v", left, err)

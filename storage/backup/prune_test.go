@@ -90,7 +90,7 @@ func TestPruneAfterTheNodeHasANewID(t *testing.T) {
 	backUpTo(t, openNode(t, disk, "first"), disk, "all/before")
 	a, err := OpenDirectory(disk, "all/before")
 	if err == nil {
-		_, _, err = Restore(t.Context(), a, "second", storage.Options{FS: disk, Memory: 4 << 20, Reserve: -1}, nil)
+		_, _, err = Restore(t.Context(), a, "second", storage.Options{FS: disk, Memory: 4 << 20, Reserve: -1}, nil, nil)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func TestReleasedBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	opts := storage.Options{FS: vfs.NewMem()}
-	sum, _, err := Restore(t.Context(), OpenTar(stream), "data", opts, nil)
+	sum, _, err := Restore(t.Context(), OpenTar(stream), "data", opts, nil, nil)
 	if err != nil || sum.Events != 24 {
 		t.Fatalf("%+v, %v", sum, err)
 	}

@@ -18,20 +18,15 @@ const restoredDir = "restored"
 // Restore makes a new node's store from a backup, in a directory that is missing or empty. It writes
 // the backup's configuration to restored/ in that directory. Nothing is installed before the whole
 // backup has been verified. After an error the directory is empty. After a crash storage.Open
-// refuses it.
-func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64)) (Summary, engine.Origin, error) {
-	return RestoreOnly(ctx, a, dir, opts, progress, func(engine.FileHash) bool { return true })
-}
-
-// RestoreOnly is Restore for only those contents that want accepts.
-func RestoreOnly(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64), want func(engine.FileHash) bool) (Summary, engine.Origin, error) {
+// refuses it. want selects the contents of files to restore; nil: all.
+func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64), want func(engine.FileHash) bool) (Summary, engine.Origin, error) {
 	to, err := storage.Restore(dir, opts)
 	if err != nil {
 		return Summary{}, 0, err
 	}
 	r := &reading{chunk: to.Write, progress: progress, file: func(name string, content []byte) error {
 		if strings.HasPrefix(name, filesDir+"/") {
-			if h, _ := splitPartName(name); !want(h) {
+			if h, _ := splitPartName(name); want != nil && !want(h) {
 				return nil
 			}
 			return restoreFile(to, name, content)

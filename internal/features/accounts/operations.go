@@ -193,7 +193,10 @@ func removeAccount(ctx context.Context, c *feature.Call, _ feature.None) (featur
 	if messages {
 		c.Audit(map[string]bool{"delete_messages": true})
 	}
-	return c.Done(deleteAccount(ctx, c.Engine, c.Who, c.User, messages))
+	if messages {
+		return c.Done(DeleteAccountAndMessages(ctx, c.Engine, c.Who, c.User))
+	}
+	return c.Done(DeleteAccount(ctx, c.Engine, c.Who, c.User))
 }
 
 // newPasswordLink is how long a link for a new password is valid.

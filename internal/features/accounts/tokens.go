@@ -107,11 +107,6 @@ var Grants = engine.RecordType[struct{}]{
 	Personal: true, Withheld: []string{"exchange"},
 }
 
-// IssueToken is IssueBotToken without a rate.
-func IssueToken(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, label string, lifetime time.Duration) (token string, s engine.SignIn, r engine.Receipt, err error) {
-	return IssueBotToken(ctx, e, who, user, BotToken{Label: label, Lifetime: lifetime})
-}
-
 // IssueBotToken makes a token for a bot. A bot can have SignInLimit tokens.
 func IssueBotToken(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID, t BotToken) (token string, s engine.SignIn, r engine.Receipt, err error) {
 	return issueScoped(ctx, e, who, user, t, nil)

@@ -39,7 +39,7 @@ func TestDigest(t *testing.T) {
 	direct := x.IDIn(x.Do(bob, "openDirectRoom", `{"users":["ann"]}`))
 	muted, left := x.AddRoom("muted", x.Ann, x.Bob), x.AddRoom("left", x.Ann, x.Bob)
 	x.AddPost(x.Bob, x.Tea, "@ann unverified")
-	_, err1 := x.MarkRead(t.Context(), x.Bob, x.Tea, x.AddPost(x.Ann, x.Tea, "@bob read").ID)
+	_, err1 := x.MoveMarker(t.Context(), x.Bob, x.Tea, x.AddPost(x.Ann, x.Tea, "@bob read").ID, false)
 	_, err2 := x.Delete(t.Context(), x.Ann, direct, x.AddPost(x.Ann, direct, "deleted").ID)
 	_, _, err3 := x.Edit(t.Context(), x.Ann, x.Tea, x.AddPost(x.Ann, x.Tea, "@bob replaced").ID, "@bob edited")
 	x.Must(errors.Join(err1, err2, err3))

@@ -15,7 +15,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/references"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
-	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -35,7 +34,7 @@ func invitation(x *enginetest.Team, input string) (made struct{ Invite, Code str
 
 func wantGuest(x *enginetest.Team, user engine.ID, count int) {
 	x.T.Helper()
-	joined, _, err := rooms.JoinedRooms(x.Engine, user, engine.ID{}, 10)
+	joined, _, err := x.Engine.RoomsInScope(&engine.Identity{User: user}, engine.ID{}, 10)
 	if err = errors.Join(err, x.CheckAccount(user)); err != nil || !x.IsGuest(user) || len(joined) != count || count > 0 && joined[0].ID != x.Tea {
 		x.T.Errorf("guest: %v, in %+v, %v", x.IsGuest(user), joined, err)
 	}

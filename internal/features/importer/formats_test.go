@@ -271,7 +271,7 @@ func TestEmptyRooms(t *testing.T) {
 	r := s.load(export)
 	wantProblem(t, r, "lists no members", 1)
 	wantProblem(t, r, noMessages, 2)
-	if list, _, err := inbox.List(t.Context(), s.Engine, s.user("ada"), "", 10); len(list) != 2 || list[0].Name != "general" || list[1].Name != "quiet" {
+	if list, _, err := inbox.List(t.Context(), s.Engine, s.user("ada"), inbox.Filter{}, "", 10); len(list) != 2 || list[0].Name != "general" || list[1].Name != "quiet" {
 		t.Errorf("the inbox is %+v, %v", list, err)
 	}
 }

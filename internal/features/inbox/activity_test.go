@@ -63,7 +63,7 @@ func TestBriefActivity(t *testing.T) {
 			n.Succeeds(n.FollowThread(t.Context(), ann, room, root.ID, false))
 		}
 		if rng.IntN(2) == 0 {
-			n.Succeeds(n.MarkRead(t.Context(), ann, room, reply.ID))
+			n.Succeeds(n.MoveMarker(t.Context(), ann, room, reply.ID, false))
 		}
 		whole, err1 := inbox.ListActivity(t.Context(), n.Engine, ann, "", 200)
 		brief, err2 := inbox.SelectActivity(t.Context(), n.Node.Engine, ann, "", 200, inbox.ActivityOptions{Brief: true})

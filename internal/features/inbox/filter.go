@@ -25,15 +25,15 @@ var filters = []feature.Parameter{
 	{Name: "rooms", Key: "inbox_rooms", Schema: "type=string", Description: "Only these rooms: up to 50 ids, separated by commas"},
 }
 
-// filter selects rooms of the inbox. The zero value selects all.
-type filter struct {
+// Filter selects rooms of the inbox. The zero value selects all.
+type Filter struct {
 	state  string
 	unread bool
 	data   map[string]any
 	rooms  []engine.ID
 }
 
-func parseFilter(q url.Values) (f filter, err error) {
+func parseFilter(q url.Values) (f Filter, err error) {
 	f.state = q.Get("state")
 	if q.Has("state") && f.state != stateOpen && f.state != stateClosed {
 		return f, feature.Invalid("state", "unknown", "state must be open or closed")
@@ -61,7 +61,7 @@ func parseFilter(q url.Values) (f filter, err error) {
 }
 
 // matches reports whether one of a user's rooms exists, and has the state, data and unread messages of the filter.
-func (f *filter) matches(e *engine.Engine, user engine.ID, m engine.Membership) (bool, error) {
+func (f *Filter) matches(e *engine.Engine, user engine.ID, m engine.Membership) (bool, error) {
 	r, err := e.Store().Room(m.Room)
 	if err != nil || f.state != "" && r.Archived != (f.state == stateClosed) || !f.matchesData(r.Data) {
 		return false, engine.IgnoreNotFound(err)
@@ -76,7 +76,7 @@ func (f *filter) matches(e *engine.Engine, user engine.ID, m engine.Membership) 
 	return view.Unread > 0, err
 }
 
-func (f *filter) matchesData(data engine.AppData) bool {
+func (f *Filter) matchesData(data engine.AppData) bool {
 	if len(f.data) == 0 {
 		return true
 	}

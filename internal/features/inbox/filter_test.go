@@ -36,7 +36,7 @@ func TestFilterModel(t *testing.T) {
 		if step%4 == 0 || !k.closed && rng.IntN(2) == 0 {
 			m := x.AddPost(x.Bob, k.id, "help")
 			if k.unread = rng.IntN(2) == 0; !k.unread {
-				x.Succeeds(x.MarkRead(t.Context(), x.Cyd, k.id, m.ID))
+				x.Succeeds(x.MoveMarker(t.Context(), x.Cyd, k.id, m.ID, false))
 			}
 			tickets = slices.Insert(slices.DeleteFunc(tickets, func(other *ticket) bool { return other == k }), 0, k)
 		}

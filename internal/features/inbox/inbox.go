@@ -41,11 +41,7 @@ type InboxEntry struct {
 // List lists the caller's rooms, latest activity first. after and next are cursors; "" is the start
 // and the end. A room that gets a message moves to the first page, so later pages omit it. A page
 // of large entries is short.
-func List(ctx context.Context, e *engine.Engine, who *engine.Identity, after string, limit int) (entries []InboxEntry, next string, err error) {
-	return listFiltered(ctx, e, who, filter{}, after, limit)
-}
-
-func listFiltered(ctx context.Context, e *engine.Engine, who *engine.Identity, f filter, after string, limit int) (entries []InboxEntry, next string, err error) {
+func List(ctx context.Context, e *engine.Engine, who *engine.Identity, f Filter, after string, limit int) (entries []InboxEntry, next string, err error) {
 	blocked, err := e.BlocksOf(who.User)
 	first := ranking{engine: e, user: who.User, blocked: blocked, filter: f, limit: max(limit, 1)}
 	if err == nil && after != "" {

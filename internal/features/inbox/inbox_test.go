@@ -19,7 +19,7 @@ import (
 func readInbox(n *enginetest.API, who *engine.Identity, limit int) (all []inbox.InboxEntry) {
 	n.T.Helper()
 	for after := ""; ; {
-		page, next, err := inbox.List(n.T.Context(), n.Engine, who, after, limit)
+		page, next, err := inbox.List(n.T.Context(), n.Engine, who, inbox.Filter{}, after, limit)
 		n.Must(err)
 		if all, after = append(all, page...), next; next == "" {
 			return all
@@ -59,10 +59,10 @@ func TestInboxModel(t *testing.T) {
 			_, err = n.Delete(t.Context(), ann, r.id, m.ID)
 			m.Deleted = true
 		case op == 4:
-			_, err = n.MarkRead(t.Context(), bob, r.id, m.ID)
+			_, err = n.MoveMarker(t.Context(), bob, r.id, m.ID, false)
 			r.bobRead = slices.MaxFunc([]engine.ID{r.bobRead, m.ID}, engine.ID.Compare)
 		case op == 5:
-			_, err = n.MarkRead(t.Context(), ann, r.id, m.ID)
+			_, err = n.MoveMarker(t.Context(), ann, r.id, m.ID, false)
 			r.annRead = slices.MaxFunc([]engine.ID{r.annRead, m.ID}, engine.ID.Compare)
 		}
 		n.Must(err)
@@ -106,7 +106,7 @@ func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 	n.Must(err)
 	m := n.AddPost(ann, pair.ID, "hello")
 	reader := n.AddClient(bob)
-	n.Must(reader.Session.MarkRead(pair.ID, m.ID)) // not stored yet
+	n.Must(reader.Session.MoveMarkerSoon(pair.ID, m.ID, false)) // not stored yet
 
 	list := readInbox(n, ann, 1)
 	at := func(room engine.ID) inbox.InboxEntry {
@@ -121,7 +121,7 @@ func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 	if e := at(public); e.Partner != nil || e.Others != nil {
 		t.Errorf("the public room: %+v", e)
 	}
-	_, _, err = inbox.List(t.Context(), n.Engine, ann, "AAAA", 10)
+	_, _, err = inbox.List(t.Context(), n.Engine, ann, inbox.Filter{}, "AAAA", 10)
 	enginetest.Refusal(t, err, engine.CodeInvalidField)
 	if got := engine.AsError(err).Fields; !slices.Equal(got, []engine.FieldError{{Field: "after", Code: "malformed"}}) {
 		t.Errorf("the refusal names %v", got)
@@ -161,7 +161,7 @@ func TestInboxPageIsBoundedInBytes(t *testing.T) {
 	}
 	all := 0
 	for after, more := "", true; more; more = after != "" {
-		entries, next, err := inbox.List(t.Context(), n.Engine, bob, after, 50)
+		entries, next, err := inbox.List(t.Context(), n.Engine, bob, inbox.Filter{}, after, 50)
 		text, _ := json.Marshal(entries)
 		if n.Must(err); len(text) > 400<<10 {
 			t.Fatalf("a page has %d bytes", len(text))

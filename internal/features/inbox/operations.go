@@ -55,7 +55,7 @@ func showInbox(ctx context.Context, c *feature.Call, _ feature.None) (out inbox,
 	if err != nil {
 		return out, err
 	}
-	entries, next, err := listFiltered(ctx, c.Engine, c.Who, f, c.After, c.Limit)
+	entries, next, err := List(ctx, c.Engine, c.Who, f, c.After, c.Limit)
 	if err != nil {
 		return out, err
 	}

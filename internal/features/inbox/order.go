@@ -45,7 +45,7 @@ type ranking struct {
 	engine  *engine.Engine
 	user    engine.ID
 	blocked engine.BlockSet
-	filter  filter
+	filter  Filter
 	after   *inboxPlace // nil: from the start
 	limit   int
 

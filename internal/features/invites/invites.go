@@ -29,11 +29,6 @@ type NewInvite struct {
 	GuestRooms []engine.ID // with any, it is for guests
 }
 
-// MakeInvite is Invite for one person.
-func MakeInvite(ctx context.Context, e *engine.Engine, who *engine.Identity, admin bool, note string, lifetime time.Duration) (token string, i engine.Invitation, r engine.Receipt, err error) {
-	return Invite(ctx, e, who, NewInvite{Admin: admin, Note: note, Lifetime: lifetime})
-}
-
 // Invite returns a token with which people may register. It is valid only while the
 // administrator who made it has that role.
 func Invite(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewInvite) (token string, i engine.Invitation, r engine.Receipt, err error) {

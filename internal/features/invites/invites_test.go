@@ -16,11 +16,11 @@ func TestInvitations(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
 	root := n.AddAdmin("root")
-	token, made, _, err := invites.MakeInvite(t.Context(), n.Engine, root, false, "for ann", time.Hour)
+	token, made, _, err := invites.Invite(t.Context(), n.Engine, root, invites.NewInvite{Note: "for ann", Lifetime: time.Hour})
 	if err != nil || made.Note != "for ann" || made.By != root.User || made.Used || made.Revoked {
 		t.Fatal(made, err)
 	}
-	gone, revoked, _, err := invites.MakeInvite(t.Context(), n.Engine, engine.TheOperator, true, "", 0)
+	gone, revoked, _, err := invites.Invite(t.Context(), n.Engine, engine.TheOperator, invites.NewInvite{Admin: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
 	}
 	invite := func(who *engine.Identity) string {
 		t.Helper()
-		token, _, _, err := invites.MakeInvite(t.Context(), n.Engine, who, true, "", 0)
+		token, _, _, err := invites.Invite(t.Context(), n.Engine, who, invites.NewInvite{Admin: true})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -201,7 +201,7 @@ func (m *model) post(author int, room engine.ID) []Reason {
 			if n.ThreadOnly {
 				m.done(m.ReadThread(bg, m.who(user), room, posted.ID))
 			} else {
-				m.done(m.MarkRead(bg, m.who(user), room, posted.ID))
+				m.done(m.MoveMarker(bg, m.who(user), room, posted.ID, false))
 			}
 		default:
 			if user != author && !m.blocks[[2]int{user, author}] {
@@ -273,7 +273,7 @@ func TestReadingAStream(t *testing.T) {
 		m, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Stream: true})
 		s.done(err)
 		for _, user := range []int{early, returning, blocking} {
-			s.done(s.MarkRead(bg, s.who(user), room, m.ID))
+			s.done(s.MoveMarker(bg, s.who(user), room, m.ID, false))
 		}
 		s.done(people.Block(bg, s.Engine, s.who(blocking), s.users[0], true))
 		s.done(s.Finish(bg, s.who(0), room, m.ID, engine.MessageChange{Body: new("@room done")}, nil))
@@ -281,8 +281,8 @@ func TestReadingAStream(t *testing.T) {
 		s.done(err)
 		next, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Body: "next"})
 		s.done(err)
-		s.done(s.MarkRead(bg, s.who(late), room, m.ID))
-		s.done(s.MarkRead(bg, s.who(returning), room, next.ID))
+		s.done(s.MoveMarker(bg, s.who(late), room, m.ID, false))
+		s.done(s.MoveMarker(bg, s.who(returning), room, next.ID, false))
 		subject, err := s.rule.Load(news)
 		s.done(err)
 		for user, want := range map[int]Reason{early: Mention, late: "", returning: "", blocking: ""} {

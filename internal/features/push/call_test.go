@@ -64,7 +64,7 @@ func TestRetriedCall(t *testing.T) {
 			}))
 		}
 	}
-	read := func(s *site, room, line engine.ID) { s.done(s.MarkRead(bg, s.bob, room, line)) }
+	read := func(s *site, room, line engine.ID) { s.done(s.MoveMarker(bg, s.bob, room, line, false)) }
 	for name, c := range map[string]struct {
 		retryAfter string
 		change     change

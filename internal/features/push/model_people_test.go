@@ -104,7 +104,7 @@ func (p *person) read(shows func(*debt) bool) {
 		if d.ThreadOnly {
 			n.Succeeds(seen.ReadThread(bg, n.Engine, p.id, d.Room, d.ID))
 		} else {
-			n.Succeeds(n.MarkRead(bg, p.id, d.Room, d.ID))
+			n.Succeeds(n.MoveMarker(bg, p.id, d.Room, d.ID, false))
 		}
 	}
 	synctest.Wait()

@@ -38,7 +38,7 @@ func TestLockedScreen(t *testing.T) {
 		phone, room := s.subscribe(s.bob), s.direct(s.bob)
 		id := s.show(room, "read at the desk")
 		wait(20 * time.Second)
-		s.done(s.MarkRead(bg, s.bob, room, id))
+		s.done(s.MoveMarker(bg, s.bob, room, id, false))
 		s.post(room, "after leaving")
 		phone.expect(delay, "after leaving")
 		phone.expect(2 * postponed)
@@ -62,7 +62,7 @@ func TestFloodDoesNotPostponeFurther(t *testing.T) {
 		phone, room := s.subscribe(s.bob), s.direct(s.bob)
 		first := s.show(room, "read")
 		wait(2 * delay)
-		s.done(s.MarkRead(bg, s.bob, room, first))
+		s.done(s.MoveMarker(bg, s.bob, room, first, false))
 		for range postponed / time.Second {
 			s.show(room, "unread")
 			wait(time.Second)

@@ -59,7 +59,7 @@ func TestStateWhenSending(t *testing.T) {
 		"edited":          {func(s *site, id engine.ID) { s.done(s.Edit(bg, s.ann, s.hall, id, "@bob new")) }, []string{"@bob new"}},
 		"mention removed": {func(s *site, id engine.ID) { s.done(s.Edit(bg, s.ann, s.hall, id, "nobody")) }, nil},
 		"deleted":         {func(s *site, id engine.ID) { s.done(s.Delete(bg, s.ann, s.hall, id)) }, nil},
-		"read":            {func(s *site, id engine.ID) { s.done(s.MarkRead(bg, s.bob, s.hall, id)) }, nil},
+		"read":            {func(s *site, id engine.ID) { s.done(s.MoveMarker(bg, s.bob, s.hall, id, false)) }, nil},
 		"active":          {func(s *site, _ engine.ID) { s.call(s.bob, "reportActive", engine.ID{}, "") }, nil},
 		"muted":           {func(s *site, _ engine.ID) { s.call(s.bob, "changeRoomPreferences", s.hall, `{"muted":true}`) }, nil},
 		"removed":         {func(s *site, _ engine.ID) { s.done(rooms.RemoveMember(bg, s.Engine, s.ann, s.hall, s.bob.User)) }, nil},
@@ -96,7 +96,7 @@ func TestStreamThatWasReadEarly(t *testing.T) {
 	run(t, func(_ *testing.T, s *site) {
 		d, room := s.subscribe(s.bob), s.direct(s.bob)
 		id := s.postAs(s.ann, engine.NewMessage{Room: room, Stream: true})
-		s.done(s.MarkRead(bg, s.bob, room, id))
+		s.done(s.MoveMarker(bg, s.bob, room, id, false))
 		d.expect(2 * delay)
 		s.done(s.Finish(bg, s.ann, room, id, engine.MessageChange{Body: new("the answer")}, nil))
 		d.expect(settled, "the answer")

@@ -267,7 +267,7 @@ func TestRevocationOutlastsAnyRenewal(t *testing.T) {
 func TestProgramsKeepTheirExpiry(t *testing.T) {
 	s := newSite(t)
 	browser, script := s.login(firefox), s.login("curl/8.14")
-	bot, _, _, err := accounts.IssueToken(t.Context(), s.a.Engine, engine.TheOperator, s.a.AddBot("bot").User, firefox, lifetime)
+	bot, _, _, err := accounts.IssueBotToken(t.Context(), s.a.Engine, engine.TheOperator, s.a.AddBot("bot").User, accounts.BotToken{Label: firefox, Lifetime: lifetime})
 	s.a.Must(err)
 	s.clock.Forward(10 * day)
 	s.wantRefusal(script, "program")

@@ -15,7 +15,7 @@ import (
 // roomsOf lists the names of the rooms that a user is in.
 func roomsOf(n *enginetest.API, who *engine.Identity) (names []string) {
 	n.T.Helper()
-	rooms, _, err := rooms.JoinedRooms(n.Engine, who.User, engine.ID{}, 100)
+	rooms, _, err := n.Engine.RoomsInScope(&engine.Identity{User: who.User}, engine.ID{}, 100)
 	if err != nil {
 		n.T.Fatal(err)
 	}

@@ -44,7 +44,7 @@ func TestArchivedRoom(t *testing.T) {
 	if list, _, err := rooms.PublicRooms(n.Engine, ann, "", 10); err != nil || len(list) != 1 || list[0].Name != "general" {
 		t.Errorf("listed as public: %+v, %v", list, err)
 	}
-	if list, _, err := rooms.JoinedRooms(n.Engine, ann.User, engine.ID{}, 10); err != nil || len(list) != 2 || !list[0].Archived {
+	if list, _, err := n.Engine.RoomsInScope(&engine.Identity{User: ann.User}, engine.ID{}, 10); err != nil || len(list) != 2 || !list[0].Archived {
 		t.Errorf("joined: %+v, %v", list, err)
 	}
 	jwt, err := n.Authenticate(t.Context(), "jwt")

@@ -104,7 +104,7 @@ func TestAddingOthersIsLimited(t *testing.T) {
 	_, _, err = rooms.DirectRoom(t.Context(), n.Engine, mallory, []engine.ID{bob.User})
 	must(nil, err)
 
-	must(n.MarkRead(t.Context(), bob, added[0], n.AddPost(mallory, added[0], "welcome").ID))
+	must(n.MoveMarker(t.Context(), bob, added[0], n.AddPost(mallory, added[0], "welcome").ID, false))
 	must(rooms.Leave(t.Context(), n.Engine, bob, added[1]))
 	n.AddPost(mallory, added[2], "unread")
 	must(add(mallory))

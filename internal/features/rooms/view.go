@@ -25,9 +25,3 @@ func Viewed(e *engine.Engine, who *engine.Identity, id engine.ID, receipt engine
 	}
 	return v, receipt, err
 }
-
-// JoinedRooms lists a user's rooms in order of ID, starting after a given one. next is the
-// ID to continue after; zero at the end.
-func JoinedRooms(e *engine.Engine, user, after engine.ID, limit int) (list []engine.RoomView, next engine.ID, err error) {
-	return e.RoomsInScope(&engine.Identity{User: user}, after, limit)
-}

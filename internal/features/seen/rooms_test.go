@@ -63,7 +63,7 @@ func TestRoomCountsAgainstAList(t *testing.T) {
 		if mark >= 0 {
 			want = sum(left[mark+1:])
 		}
-		entries, _, err := inbox.List(t.Context(), s.Engine, s.ada, "", 1)
+		entries, _, err := inbox.List(t.Context(), s.Engine, s.ada, inbox.Filter{}, "", 1)
 		s.must(entries, err)
 		v := entries[0]
 		if v.Unread != want.Unread || v.Mentions != want.Mentions || (v.ByMarker == nil) != (want == byMarker) || v.ByMarker != nil && *v.ByMarker != byMarker {
@@ -83,13 +83,13 @@ func TestReadingMovesTheMark(t *testing.T) {
 	for range 4 {
 		ids = append(ids, s.AddPost(s.bob, s.room, "hello").ID)
 	}
-	s.must(s.MarkRead(t.Context(), s.ada, s.room, ids[3]))
+	s.must(s.MoveMarker(t.Context(), s.ada, s.room, ids[3], false))
 	s.must(s.Update(t.Context(), func(u *engine.Update) error {
 		return engine.RoomMarks.Set(u, engine.OfUser(s.ada.User), s.room.String(), ids[1])
 	}))
 	for i, want := range []int{2, 2, 1, 0} {
-		s.must(s.MarkRead(t.Context(), s.ada, s.room, ids[i]))
-		entries, _, err := inbox.List(t.Context(), s.Engine, s.ada, "", 1)
+		s.must(s.MoveMarker(t.Context(), s.ada, s.room, ids[i], false))
+		entries, _, err := inbox.List(t.Context(), s.Engine, s.ada, inbox.Filter{}, "", 1)
 		if s.must(entries, err); entries[0].Unread != want {
 			t.Errorf("after reading message %d, %d are unread, want %d", i, entries[0].Unread, want)
 		}

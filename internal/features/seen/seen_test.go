@@ -95,7 +95,7 @@ func TestRangesAgainstASet(t *testing.T) {
 		left = slices.DeleteFunc(left, func(id engine.ID) bool { return slices.Contains(run, id) })
 		s.unread(engine.ID{}, left...)
 	}
-	s.must(s.MarkRead(t.Context(), s.ada, s.room, ids[59]))
+	s.must(s.MoveMarker(t.Context(), s.ada, s.room, ids[59], false))
 	s.unread(engine.ID{})
 	if s.must(s.mark(seen.SeenChange{})); len(s.states()) > 0 {
 		t.Errorf("ranges behind the marker stay: %v", s.states())

@@ -57,13 +57,5 @@ func Clipped(s string) string {
 	return string(runes[:maxCell-1]) + "…"
 }
 
-// YesNo returns yes or no.
-func YesNo(b bool) string {
-	if b {
-		return "yes"
-	}
-	return "no"
-}
-
 // OrDash returns a dash for an empty text, so that columns stay visible.
 func OrDash(text string) string { return cmp.Or(text, "-") }

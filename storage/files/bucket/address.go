@@ -38,12 +38,6 @@ type address struct {
 	prefix   string // empty, or with a slash at its end
 }
 
-// Parse returns an error if a URL does not name a bucket.
-func Parse(text string) error {
-	_, err := parse(text)
-	return err
-}
-
 func parse(text string) (a address, err error) {
 	u, err := url.Parse(text)
 	switch {

@@ -96,7 +96,7 @@ func TestAddresses(t *testing.T) {
 		})
 	}
 	for _, bad := range []string{"chat.example.org", "s3.eu-west-1.amazonaws.com", "127.0.0.1?" + virtualQuery, "localhost?" + virtualQuery} {
-		if Parse("https://"+bad) == nil {
+		if _, err := parse("https://" + bad); err == nil {
 			t.Errorf("%s is accepted", bad)
 		}
 	}

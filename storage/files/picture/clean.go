@@ -1,7 +1,6 @@
 package picture
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -29,18 +28,6 @@ func Strip(r io.ReaderAt, size int64) (Stripped, error) {
 		return Stripped{}, fmt.Errorf("read a file to remove its metadata: %w", in.err)
 	}
 	return out, nil
-}
-
-// Clean returns the content that [Strip] leaves, or nil if there is nothing to remove. An error
-// says that the file is damaged, or comes from r. Unlike Strip, it does not report formats and
-// parts of a file that are not cleaned.
-func Clean(r io.ReaderAt, size int64) (io.Reader, error) {
-	in := &source{r: r, size: size}
-	out, err := in.strip()
-	if err = cmp.Or(in.err, err); err != nil {
-		return nil, fmt.Errorf("remove the metadata of a file: %w", err)
-	}
-	return out.Content, nil
 }
 
 func (s *source) strip() (out Stripped, err error) {

@@ -53,7 +53,7 @@ func TestFiles(t *testing.T) {
 			if lat, long, err := place(clean, kinds[want.Type].format); lat != 0 || long != 0 {
 				t.Errorf("it still says where it was taken: %v, %v, %v", lat, long, err)
 			}
-			if again, err := Clean(bytes.NewReader(clean), int64(len(clean))); again != nil || err != nil {
+			if again, err := cleanOrFail(bytes.NewReader(clean), int64(len(clean))); again != nil || err != nil {
 				t.Errorf("there was more to remove: %v, %v", again, err)
 			}
 			if want.CanScale() {
@@ -94,7 +94,7 @@ func TestFailingDisk(t *testing.T) {
 	for _, works := range []int{0, 3072, 3500} {
 		r := failingAfter{bytes.NewReader(photo), int64(works), broken}
 		_, inspecting := Inspect(r, int64(len(photo)))
-		_, cleaning := Clean(r, int64(len(photo)))
+		_, cleaning := cleanOrFail(r, int64(len(photo)))
 		if works < 3072 && !errors.Is(inspecting, broken) || !errors.Is(cleaning, broken) {
 			t.Errorf("after %d bytes: Inspect said %v, Clean %v", works, inspecting, cleaning)
 		}
@@ -135,7 +135,7 @@ func inspect(t *testing.T, file []byte) Info {
 // cleaned returns a file without metadata, or the file itself if it has none.
 func cleaned(t *testing.T, file []byte) []byte {
 	t.Helper()
-	r, err := Clean(bytes.NewReader(file), int64(len(file)))
+	r, err := cleanOrFail(bytes.NewReader(file), int64(len(file)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -182,4 +182,18 @@ func samePixels(t *testing.T, a, b []byte) {
 			}
 		}
 	}
+}
+
+// cleanOrFail returns the content that Strip leaves, or nil if there is nothing to remove. Unlike Strip, it
+// returns an error for a damaged file.
+func cleanOrFail(r io.ReaderAt, size int64) (io.Reader, error) {
+	in := &source{r: r, size: size}
+	out, err := in.strip()
+	if in.err != nil {
+		return nil, in.err
+	}
+	if err != nil {
+		return nil, err
+	}
+	return out.Content, nil
 }

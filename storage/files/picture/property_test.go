@@ -22,7 +22,7 @@ func check(t *testing.T, file []byte) {
 	if info.Width < 0 || info.Height < 0 || (info.Width == 0) != (info.Height == 0) {
 		t.Fatalf("impossible size: %+v", info)
 	}
-	r, err := Clean(in, size)
+	r, err := cleanOrFail(in, size)
 	if err != nil || r == nil {
 		return
 	}
@@ -33,7 +33,7 @@ func check(t *testing.T, file []byte) {
 	if len(clean) > len(file) {
 		t.Fatalf("%d bytes became %d", len(file), len(clean))
 	}
-	again, err := Clean(bytes.NewReader(clean), int64(len(clean)))
+	again, err := cleanOrFail(bytes.NewReader(clean), int64(len(clean)))
 	if err != nil || again != nil {
 		t.Fatalf("cleaned twice: %v, %v", again, err)
 	}

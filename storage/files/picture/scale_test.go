@@ -184,7 +184,7 @@ func BenchmarkPhoto(b *testing.B) {
 	b.Run("clean", func(b *testing.B) {
 		b.SetBytes(in.Size())
 		for b.Loop() {
-			if _, err := Clean(in, in.Size()); err != nil {
+			if _, err := cleanOrFail(in, in.Size()); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -50,7 +50,7 @@ func TestNotificationEvent(t *testing.T) {
 		s.done(s.Delete(bg, s.ann, s.hall, s.post(s.hall, "@bob withdrawn")))
 		id := s.post(s.hall, "@bob @carl @helper")
 		s.expect(notifyDelay - time.Second)
-		s.done(s.MarkRead(bg, bob, s.hall, id))
+		s.done(s.MoveMarker(bg, bob, s.hall, id, false))
 		got := s.expect(time.Second, "notification.due @bob @carl @helper")[0]
 		if fmt.Sprint(got.recipients()) != "[c mention]" || got.field("data.author.sub") != "customer-1" || got.field("data.room.key") != "order-17" || !got.signedWith(hook.Secret) {
 			t.Errorf("%s", got.body)
@@ -111,7 +111,7 @@ func TestPostponedNotification(t *testing.T) {
 			s.postpone(bob)
 			s.postpone(carl)
 			expect(notifyDelay, "@room", "[d mention]")
-			s.done(s.MarkRead(bg, carl, s.hall, id))
+			s.done(s.MoveMarker(bg, carl, s.hall, id, false))
 			s.post(s.hall, "@dora")
 			expect(notifyDelay, "@dora", "[d mention]")
 			s.expect(139 * time.Second)

@@ -466,7 +466,7 @@ func TestCrashBackupAndExport(t *testing.T) {
 			var file bytes.Buffer
 			disk := vfs.NewMem()
 			s.done(backup.Make(bg, backup.Source{Store: s.Storage, Version: "v1", Now: time.Now}, backup.NewTar(&file), nil))
-			s.done(backup.Restore(bg, backup.OpenTar(&file), "data", storage.Options{FS: disk, Memory: 8 << 20}, nil))
+			s.done(backup.Restore(bg, backup.OpenTar(&file), "data", storage.Options{FS: disk, Memory: 8 << 20}, nil, nil))
 			return disk
 		}, []string{"message.posted new"}},
 		"export with secrets": {export(true), []string{"message.posted new"}},
