@@ -68,10 +68,7 @@ func (s *server) pictureOf(r *request) (engine.StoredFile, error) {
 	if s.Files == nil {
 		return engine.StoredFile{}, errNoUploads
 	}
-	if files, ok := s.Files.(userAvatars); ok {
-		return files.AvatarBy(r.Context(), r.who.User, r.Body)
-	}
-	return s.Files.Avatar(r.Context(), r.Body)
+	return s.Files.AvatarBy(r.Context(), r.who.User, r.Body)
 }
 
 func (s *server) getAvatar(w http.ResponseWriter, r *request) (reply, error) {

@@ -11,14 +11,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/community"
 )
 
-// ImageFiles is an optional interface of Files. Without it there is no logo and no custom emoji.
-type ImageFiles interface {
-	// Logo stores an image as a PNG of 512 by 512 pixels.
-	Logo(ctx context.Context, from io.Reader) (engine.StoredFile, error)
-	// Emoji stores a small copy of an image.
-	Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, error)
-}
-
 // communityRoutes show users what administrators have set.
 var communityRoutes = []route{
 	{method: "GET", path: "/community", id: "getCommunity", access: feature.Public, summary: "The community's name and logo, and who may register",
@@ -35,13 +27,12 @@ func (s *server) showCommunity(*request) (reply, error) {
 }
 
 // setImage stores a request's body with store, and passes it to write.
-func (s *server) setImage(w http.ResponseWriter, r *request, store func(ImageFiles, context.Context, io.Reader) (engine.StoredFile, error),
+func (s *server) setImage(w http.ResponseWriter, r *request, store func(Files, context.Context, io.Reader) (engine.StoredFile, error),
 	write func(engine.StoredFile) (reply, error)) (reply, error) {
-	files, ok := s.Files.(ImageFiles)
-	if !ok {
+	if s.Files == nil {
 		return reply{}, errNoUploads
 	}
-	image, err := store(files, r.Context(), r.Body)
+	image, err := store(s.Files, r.Context(), r.Body)
 	if err != nil {
 		return reply{}, err
 	}
@@ -53,7 +44,7 @@ func (s *server) setImage(w http.ResponseWriter, r *request, store func(ImageFil
 }
 
 func (s *server) setLogo(w http.ResponseWriter, r *request) (reply, error) {
-	return s.setImage(w, r, ImageFiles.Logo, func(image engine.StoredFile) (reply, error) {
+	return s.setImage(w, r, Files.Logo, func(image engine.StoredFile) (reply, error) {
 		receipt, err := community.SetLogo(r.Context(), s.engine, r.who, image)
 		if err != nil {
 			return reply{}, err
@@ -69,7 +60,7 @@ func (s *server) getLogo(w http.ResponseWriter, r *request) (reply, error) {
 }
 
 func (s *server) setEmoji(w http.ResponseWriter, r *request) (reply, error) {
-	return s.setImage(w, r, ImageFiles.Emoji, func(image engine.StoredFile) (reply, error) {
+	return s.setImage(w, r, Files.Emoji, func(image engine.StoredFile) (reply, error) {
 		return done(community.SetEmoji(r.Context(), s.engine, r.who, r.PathValue("emoji_name"), image))
 	})
 }

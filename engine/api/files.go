@@ -36,15 +36,18 @@ type Files interface {
 
 	// Avatar stores a small copy of a picture.
 	Avatar(ctx context.Context, from io.Reader) (engine.StoredFile, error)
+	// AvatarBy is Avatar within a user's limits.
+	AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (engine.StoredFile, error)
+	// Logo stores an image as a PNG of 512 by 512 pixels.
+	Logo(ctx context.Context, from io.Reader) (engine.StoredFile, error)
+	// Emoji stores a small copy of an image.
+	Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, error)
 
 	// Open opens a content. If it is an *os.File, the kernel sends it. The error matches
 	// engine.ErrNotFound if it is not to be had.
 	Open(ctx context.Context, content engine.FileHash) (io.ReadSeekCloser, error)
-}
-
-// userAvatars are Files that limit how many avatars one user stores.
-type userAvatars interface {
-	AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (engine.StoredFile, error)
+	// Suspect reports a content that is missing or damaged.
+	Suspect(engine.FileHash)
 }
 
 var errNoUploads = &engine.Error{Code: engine.CodeForbidden, Message: "this server does not accept uploads"}

@@ -30,7 +30,7 @@ func errUnreadable(cause error) error {
 func (s *server) serveContent(w http.ResponseWriter, r *request, file engine.StoredFile, fields http.Header) error {
 	content, err := s.Files.Open(r.Context(), file.Hash)
 	if errors.Is(err, engine.ErrNotFound) {
-		s.suspectFile(file.Hash)
+		s.Files.Suspect(file.Hash)
 		err = &engine.Error{Code: engine.CodeUnavailable, Message: "no node that can be reached has this file now", RetryAfter: time.Minute}
 	}
 	if err != nil {
@@ -58,7 +58,7 @@ func (s *server) serveContent(w http.ResponseWriter, r *request, file engine.Sto
 	}
 	err = remote.close()
 	if errors.Is(err, errDamaged) {
-		s.suspectFile(file.Hash)
+		s.Files.Suspect(file.Hash)
 	}
 	switch {
 	case err == nil:
@@ -71,13 +71,6 @@ func (s *server) serveContent(w http.ResponseWriter, r *request, file engine.Sto
 			s.Logger.ErrorContext(r.Context(), "response aborted", "request", infoOf(r.Request).id, "err", err)
 		}
 		panic(http.ErrAbortHandler)
-	}
-}
-
-// suspectFile reports a missing or damaged content to files that keep a list of those.
-func (s *server) suspectFile(h engine.FileHash) {
-	if files, ok := s.Files.(interface{ Suspect(engine.FileHash) }); ok {
-		files.Suspect(h)
 	}
 }
 

@@ -151,12 +151,7 @@ func (p *identityProvider) convert(more []string, request func(checks []string) 
 	user := providers.ProvidedUser{
 		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name, VerifiedEmail: u.VerifiedEmail,
 		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly, UncheckedEmail: u.UncheckedEmail,
-		Claims: u.Claims, Rules: &rules, RefreshToken: u.RefreshToken,
-	}
-	if u.Admin {
-		user.Role = providers.ProvidedAdmin
-	} else if len(p.rules.Admins) > 0 && !u.RoleUnknown {
-		user.Role = providers.ProvidedMember
+		Claims: u.Claims, Rules: rules, RefreshToken: u.RefreshToken,
 	}
 	return user, err
 }

@@ -120,8 +120,11 @@ func (t *signOnTrial) showClaims(source string, claims map[string]any, err error
 func (t *signOnTrial) signOn(ctx context.Context, secret string, query url.Values) (providers.ProvidedUser, error) {
 	t.line("")
 	t.line("Sign-on")
+	var said oidc.User
 	person, err := t.convert(nil, func(checks []string) (oidc.User, error) {
-		return t.Provider.Finish(ctx, t.callback, secret, query, checks...)
+		u, err := t.Provider.Finish(ctx, t.callback, secret, query, checks...)
+		said = u
+		return u, err
 	})
 	if err != nil {
 		return providers.ProvidedUser{}, fmt.Errorf("the sign-on failed: %w", err)
@@ -129,7 +132,7 @@ func (t *signOnTrial) signOn(ctx context.Context, secret string, query url.Value
 	t.field("username", person.Username)
 	t.field("address", cmp.Or(person.VerifiedEmail, "none that is verified"))
 	if len(t.rules.Admins) > 0 {
-		t.field("administrator", map[providers.ProvidedRole]string{0: "unknown", providers.ProvidedMember: "no", providers.ProvidedAdmin: "yes"}[person.Role])
+		t.field("administrator", administers(said))
 	}
 	if person.Refusal != "" {
 		t.field("result", string(providers.Refused))
@@ -140,6 +143,16 @@ func (t *signOnTrial) signOn(ctx context.Context, secret string, query url.Value
 	}
 	t.field("result", string(providers.Confirmed))
 	return person, nil
+}
+
+func administers(u oidc.User) string {
+	switch {
+	case u.Admin:
+		return "yes"
+	case u.RoleUnknown:
+		return "unknown"
+	}
+	return "no"
 }
 
 var refreshedClaim = map[oidc.Result]string{

@@ -117,7 +117,7 @@ func TestSizeLeavesOutDisabledAndSuspended(t *testing.T) {
 	x := newTeam(t)
 	x.set("eng", `"claim":"groups=eng"`)
 	signOn := func(refusal string, result oidc.Result) {
-		dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: refusal, Claims: oidc.Results{"groups=eng": result}}
+		dan := providedDan(refusal, result)
 		_, _, _ = providers.SignInProvided(t.Context(), x.Engine, dan, "")
 	}
 	expect := func(size string) {
@@ -149,7 +149,7 @@ func TestGroupsFollowClaims(t *testing.T) {
 		{oidc.Has, "", " dan"}, {oidc.Unknown, "", " dan"}, {oidc.Lacks, "", ""}, {oidc.Unknown, "", ""},
 		{oidc.Has, "not staff", ""}, {oidc.Has, "", " dan"}, {oidc.Lacks, "not staff", ""},
 	} {
-		dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: step.refusal, Claims: oidc.Results{"groups=eng": step.result}}
+		dan := providedDan(step.refusal, step.result)
 		_, _, err := providers.SignInProvided(t.Context(), x.Engine, dan, "")
 		if (err != nil) != (step.refusal != "") {
 			t.Fatalf("%+v: %v", step, err)
@@ -295,4 +295,14 @@ func TestLargeGroup(t *testing.T) {
 			t.Errorf("%d records of %s remain: %v", len(left), typ, err)
 		}
 	}
+}
+
+// providedDan is what a provider says about dan and the group eng. With a refusal, dan fails a rule of admission.
+func providedDan(refusal string, eng oidc.Result) providers.ProvidedUser {
+	dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: refusal, Claims: oidc.Results{"groups=eng": eng}}
+	if refusal != "" {
+		dan.Rules.Admission = [][]string{{"staff=true"}}
+		dan.Claims["staff=true"] = oidc.Lacks
+	}
+	return dan
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/references"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/features/saved"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -129,9 +130,10 @@ func TestSingleSignOnPromotesNoGuest(t *testing.T) {
 		return x.Identify(token).User, nil
 	}
 	forGuests := invitation(x, `{"guest_rooms":["tea"],"uses":5}`).Code
+	admins := providers.Rules{Admins: []string{"role=admin"}}
 	for _, p := range []providers.ProvidedUser{
-		{Invite: forGuests, Refusal: "wrong domain", Role: providers.ProvidedAdmin}, {Refusal: "wrong domain"},
-		{Role: providers.ProvidedMember}, {Role: providers.ProvidedAdmin}, {Invite: invitation(x, `{}`).Code}, {Invite: invitation(x, `{"admin":true}`).Code},
+		{Invite: forGuests, Refusal: "wrong domain", Rules: admins, Claims: oidc.Results{"role=admin": oidc.Has}}, {Refusal: "wrong domain"},
+		{Rules: admins, Claims: oidc.Results{"role=admin": oidc.Lacks}}, {Rules: admins, Claims: oidc.Results{"role=admin": oidc.Has}}, {Invite: invitation(x, `{}`).Code}, {Invite: invitation(x, `{"admin":true}`).Code},
 	} {
 		p.Subject = "gus"
 		user, err := signIn(p)

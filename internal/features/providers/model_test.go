@@ -130,7 +130,7 @@ func (c *company) call(f feature.Feature, id string, who *engine.Identity, input
 func (c *company) describe(p *employee, groups oidc.Result) providers.ProvidedUser {
 	user := providers.ProvidedUser{Issuer: issuer, Subject: p.name, Username: p.name}
 	user.Claims = oidc.Results{"groups=staff": groups, "groups=eng": groups}
-	user.Rules = &providers.Rules{Admission: [][]string{{"groups=staff"}}}
+	user.Rules = providers.Rules{Admission: [][]string{{"groups=staff"}}}
 	user.RefreshToken = p.token()
 	return user
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -31,8 +32,8 @@ func newLinked(t *testing.T) *linked {
 }
 
 func (x *linked) signOn(token, refusal string) error {
-	p := providers.ProvidedUser{Issuer: issuer, Subject: "dan", VerifiedEmail: "dan@example.org", Refusal: refusal, RefreshToken: token}
-	_, _, err := providers.SignInProvided(x.T.Context(), x.Engine, p, "")
+	p := providers.ProvidedUser{Issuer: issuer, Subject: "dan", VerifiedEmail: "dan@example.org", RefreshToken: token}
+	_, _, err := providers.SignInProvided(x.T.Context(), x.Engine, withRefusal(p, refusal), "")
 	return err
 }
 
@@ -57,7 +58,7 @@ func (x *linked) sweep(after time.Duration, p providers.ProvidedUser, err error,
 func TestRefusalSuspendsThePassword(t *testing.T) {
 	for name, end := range map[string]func(*linked){
 		"sign-on": func(x *linked) { enginetest.Refusal(x.T, x.signOn("", "no group"), engine.CodeForbidden) },
-		"refresh": func(x *linked) { x.Must(x.sweep(2*time.Hour, providers.ProvidedUser{Refusal: "no group"}, nil)) },
+		"refresh": func(x *linked) { x.Must(x.sweep(2*time.Hour, withRefusal(providers.ProvidedUser{}, "no group"), nil)) },
 		"revoked": func(x *linked) { x.Must(x.sweep(2*time.Hour, person("dan"), providers.ErrRevoked)) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +101,7 @@ func TestLastAdministratorKeepsThePassword(t *testing.T) {
 func TestRefreshKeepsTheLatestToken(t *testing.T) {
 	x, down := newLinked(t), errors.New("down")
 	with := func(token string) providers.ProvidedUser {
-		return providers.ProvidedUser{Role: providers.ProvidedAdmin, RefreshToken: token}
+		return withAdminClaim(providers.ProvidedUser{RefreshToken: token}, oidc.Has)
 	}
 	x.Must(x.sweep(time.Minute, with("early"), nil))
 	for _, token := range []string{"", "second"} {

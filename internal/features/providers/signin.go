@@ -28,26 +28,16 @@ type ProvidedUser struct {
 	// would link an account, so that the person gets no second one.
 	UncheckedEmail string
 
-	Session string       // the provider's name for its own session, for LogoutProvided; may be empty
-	Role    ProvidedRole // what the provider's groups say
+	Session string // the provider's name for its own session, for LogoutProvided; may be empty
 
 	Refusal    string // which of the server's admission rules the person fails, for the log; empty: none
 	InviteOnly bool   // a new account needs Invite even without a Refusal
 	Invite     string // the invitation with which the person came, if any
 
 	Claims       oidc.Results // of the claims that Rules and groups name
-	Rules        *Rules       // decide from Claims what the person loses; nil: Refusal and Role do
+	Rules        Rules        // decide from Claims what the person loses, and whether they administer
 	RefreshToken string       // for the Refresher
 }
-
-// ProvidedRole is the role that a provider gives a person. The zero value leaves the role as it is.
-type ProvidedRole uint8
-
-// The roles that a provider can give.
-const (
-	ProvidedMember ProvidedRole = iota + 1 // withdraws the role of administrator, if the provider granted it
-	ProvidedAdmin
-)
 
 // NotAdmittedError says that the provider knows a person, and this server does not admit them.
 type NotAdmittedError struct {

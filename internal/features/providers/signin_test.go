@@ -9,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -103,7 +104,7 @@ func TestProvidedAdmission(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t, func(c *engine.Config) { c.Registration = engine.RegistrationClosed })
 	guest := person("guest")
-	guest.Refusal = "wrong domain"
+	guest = withRefusal(guest, "wrong domain")
 	notAdmitted(n, guest, "wrong domain")
 	if _, err := n.FindUser("guest"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a refused person has an account: %v", err)
@@ -127,7 +128,7 @@ func TestProvidedAdmission(t *testing.T) {
 	staff := person("staff")
 	staff.Invite = invitation(n, invites.NewInvite{})
 	session := provided(n, staff)
-	staff.Refusal = "no group"
+	staff = withRefusal(staff, "no group")
 	notAdmitted(n, staff, "no group, and the invite has been used")
 	if !n.Refuses(session) {
 		t.Error("the session of a refused account continues")
@@ -179,41 +180,38 @@ func TestProvidedInviteOnly(t *testing.T) {
 func TestProvidedRole(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
-	as := func(subject string, role providers.ProvidedRole) *engine.Identity {
-		p := person(subject)
-		p.Role = role
-		return provided(n, p)
+	as := func(subject string, admin oidc.Result) *engine.Identity {
+		return provided(n, withAdminClaim(person(subject), admin))
 	}
-	ada := as("ada", providers.ProvidedAdmin)
+	ada := as("ada", oidc.Has)
 	wantAdmin(n, ada, true, "granted")
-	wantAdmin(n, as("ada", providers.ProvidedMember), true, "the last administrator")
+	wantAdmin(n, as("ada", oidc.Lacks), true, "the last administrator")
 
-	bob := as("bob", providers.ProvidedMember)
+	bob := as("bob", oidc.Lacks)
 	wantAdmin(n, bob, false, "a member")
 	_, r, err := accounts.ChangeAccount(t.Context(), n.Engine, ada, bob.User, accounts.AccountChange{Admin: new(true)})
 	n.Succeeds(r, err)
-	wantAdmin(n, as("ada", 0), true, "without a mapping")
-	as("ada", providers.ProvidedMember)
+	wantAdmin(n, provided(n, person("ada")), true, "without a mapping")
+	as("ada", oidc.Lacks)
 	wantAdmin(n, ada, false, "withdrawn, also in an earlier session")
 
-	as("ada", providers.ProvidedAdmin)
-	as("bob", providers.ProvidedAdmin)
-	wantAdmin(n, as("bob", providers.ProvidedMember), true, "appointed by hand")
+	as("ada", oidc.Has)
+	as("bob", oidc.Has)
+	wantAdmin(n, as("bob", oidc.Lacks), true, "appointed by hand")
 
-	refused := person("ada")
-	refused.Role, refused.Refusal = providers.ProvidedAdmin, "no group"
+	refused := withRefusal(withAdminClaim(person("ada"), oidc.Has), "no group")
 	notAdmitted(n, refused, "no group")
 	wantAdmin(n, ada, false, "no longer admitted")
 
-	as("ada", providers.ProvidedAdmin)
+	as("ada", oidc.Has)
 	r, err = providers.UnlinkAccount(t.Context(), n.Engine, bob, ada.User)
 	n.Succeeds(r, err)
 	wantAdmin(n, ada, false, "unlinked")
 
-	cy := as("cy", providers.ProvidedAdmin)
+	cy := as("cy", oidc.Has)
 	_, r, err = accounts.ChangeAccount(t.Context(), n.Engine, bob, cy.User, accounts.AccountChange{Admin: new(true)})
 	n.Succeeds(r, err)
-	wantAdmin(n, as("cy", providers.ProvidedMember), true, "confirmed by hand")
+	wantAdmin(n, as("cy", oidc.Lacks), true, "confirmed by hand")
 }
 
 func TestProvidedSignInLimit(t *testing.T) {

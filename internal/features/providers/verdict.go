@@ -78,21 +78,9 @@ func carriedKey(kind, issuer, name string) string {
 
 // judge reads the claims of a response. No other code interprets a missing one.
 func judge(p ProvidedUser, kind string, past history) (verdict, error) {
-	v := verdict{admission: oidc.Has, admin: oidc.Missing, claims: oidc.Results{}}
+	v := verdict{claims: oidc.Results{}}
 	if err := v.resolve(p, kind, past); err != nil {
 		return verdict{}, err
-	}
-	if p.Rules == nil {
-		if p.Refusal != "" {
-			v.admission = oidc.Lacks
-		}
-		switch p.Role {
-		case ProvidedAdmin:
-			v.admin = oidc.Has
-		case ProvidedMember:
-			v.admin = oidc.Lacks
-		}
-		return v, nil
 	}
 	var all []oidc.Result
 	for _, list := range p.Rules.Admission {
