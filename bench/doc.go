@@ -1,6 +1,8 @@
 // Package bench puts a chat server under load through its public protocol and
 // measures what its users would feel.
 //
+// Its names may change in any release.
+//
 // Load is open loop: messages have an intended time, fixed by the rate alone,
 // and latency counts from that time. A server that stalls is charged for every
 // message that it made wait (no coordinated omission; Tene, "How NOT to Measure

@@ -2,6 +2,8 @@
 // packages below it, which import each other in one direction: terminal, config, control,
 // then node and admin, then cli.
 //
+// Its names may change in any release.
+//
 // Scripts may rely on this: results go to standard output, progress and errors to standard
 // error; the exit code is 0 for success, 1 for a failure and 2 for wrong usage. A flag has
 // priority over the environment, that over the file, and that over the default.

@@ -2,6 +2,8 @@
 // several dozen. It implements engine.Peers on hashicorp/memberlist. All nodes are equal:
 // there is no leader.
 //
+// Its names may change in any release.
+//
 // # Files
 //
 // Each name stands for the files that start with it.

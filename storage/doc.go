@@ -2,6 +2,8 @@
 // log of events and the views that are derived from it. Ristretto caches the records and
 // newest pages that are read often.
 //
+// Its names may change in any release.
+//
 // # Files
 //
 // Each name stands for the files that start with it.

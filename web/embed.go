@@ -2,6 +2,8 @@
 // npm run build makes dist, which is committed so that building klatch needs no
 // Node. The server compresses the files.
 //
+// Its names may change in any release.
+//
 // Every file but index.html, manifest.json, sw.js and widget.js has a hash in its name, which
 // changes with its content. Scripts import each other in cycles, so any change would rename all
 // of them in the repository. In dist their names therefore end with zeros, which Assets replaces

@@ -1,5 +1,7 @@
 // Package company defines klatch bench company: its settings, the traffic of a page, and its
 // report. Package seed writes its store, and package bench plays it.
+//
+// Its names may change in any release.
 package company
 
 import (

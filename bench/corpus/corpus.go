@@ -2,6 +2,8 @@
 // falls with their rank (Zipf's law), so that the number of different words grows with about 40 times
 // the square root of all words (Heaps' law: 30 to 100). Frequent words are short. The words themselves
 // are random syllables of a language's alphabet.
+//
+// Its names may change in any release.
 package corpus
 
 import (

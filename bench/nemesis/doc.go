@@ -2,6 +2,8 @@
 // promises (I1 to I5, I7, I8) while it is killed, stopped, cut, slowed, lied to
 // about the time and robbed of its disks.
 //
+// Its names may change in any release.
+//
 // # What it is
 //
 // A run starts nodes on a network of its own making, has users post, reply, edit,

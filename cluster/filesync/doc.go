@@ -1,5 +1,7 @@
 // Package filesync brings the files that messages name to every node of a cluster.
 //
+// Its names may change in any release.
+//
 // Messages reach all nodes as events, within milliseconds. Their files are a million times
 // larger, so they travel apart from them: each node fetches what it lacks.
 //

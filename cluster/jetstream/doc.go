@@ -1,6 +1,8 @@
 // Package jetstream implements engine.Peers on NATS JetStream, for stateless nodes. A replicated stream
 // is the log, a bucket holds snapshots, and a node's own store is a cache that may vanish.
 //
+// Its names may change in any release.
+//
 // # Guarantees
 //
 //   - A write is acknowledged only when a new, empty node could recover it: the stream has confirmed

@@ -2,6 +2,8 @@
 // the files of the web client. It also hands connections to the real-time handlers. It uses
 // only net/http and its ServeMux.
 //
+// Its names may change in any release.
+//
 // # Data flow
 //
 // The server determines the client's address (through trusted proxies) and the request's

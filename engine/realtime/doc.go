@@ -2,6 +2,8 @@
 // and over Socket.IO. protocol.go describes the protocol; for other languages,
 // docs/asyncapi.yaml does, and a test checks it against this package.
 //
+// Its names may change in any release.
+//
 // # Data flow
 //
 // The socket calls Message for one frame of a connection at a time. The connection's wire

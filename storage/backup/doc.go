@@ -1,6 +1,8 @@
 // Package backup writes a node's store and configuration to a directory or a tar stream,
 // verifies such a backup, and makes a new node's store from one.
 //
+// Its names may change in any release.
+//
 // # Guarantees
 //
 // A backup is the store at one position, which the manifest names. It contains every write that

@@ -1,5 +1,7 @@
 // Package continuous backs a running node up to a bucket, and restores it to a point in time.
 //
+// Its names may change in any release.
+//
 // # Guarantees
 //
 //   - With a reachable bucket and this run's first snapshot done, a lost disk costs at most the interval

@@ -1,5 +1,7 @@
 // Package files stores what people upload, beside the store of messages.
 //
+// Its names may change in any release.
+//
 //	content/ab/cdef...   a file, named by the SHA-256 of its content
 //	uploads/ID           an upload that is not complete, as far as it has come
 //	uploads/ID.json      what is known about an upload

@@ -1,6 +1,8 @@
 // Package portable defines the format in which a log of events is exported and imported: JSON Lines
 // (https://jsonlines.org), which people and other programs can read.
 //
+// Its names may change in any release.
+//
 // # The format, version 1
 //
 // The first line is a header (header.go). Then comes a line for each event in order of ID, then a

@@ -2,6 +2,8 @@
 // index, and merges what the index finds in several rooms. Package storage keeps the index up to
 // date, and reads the messages.
 //
+// Its names may change in any release.
+//
 // # Guarantees
 //
 // The index only finds candidates. Each is read, and matched by its present text, author and files.

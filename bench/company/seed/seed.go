@@ -1,5 +1,7 @@
 // Package seed writes the store of a simulated company. It uses the engine directly: through a
 // node, the password hashes alone would take longer than the benchmark.
+//
+// Its names may change in any release.
 package seed
 
 import (

@@ -1,5 +1,7 @@
 // Package deploy tests the Dockerfile's settings and the files in docs/deploy.
 //
+// Its names may change in any release.
+//
 // docker-compose and kubectl render the files, and the tests then do the part of the container
 // engine. They run each container's arguments and environment unchanged: as its user, in a root
 // directory with only the binary and its volumes, and with its own IP address and a DNS server.

@@ -4,6 +4,8 @@
 // protocol is https://socket.io/docs/v4/engine-io-protocol/. The packages on top
 // give the messages their meaning.
 //
+// Its names may change in any release.
+//
 // # Guarantees
 //
 //   - Send never blocks, whatever the client does. What is sent arrives in order,

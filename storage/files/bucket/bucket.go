@@ -1,6 +1,8 @@
 // Package bucket keeps the files of messages in a bucket of a server that speaks S3's protocol, for
 // clusters with more files than each node's disk should hold.
 //
+// Its names may change in any release.
+//
 //	PREFIX/HASH/TIME   a content: its SHA-256 in hexadecimal, and when it was placed
 //	PREFIX/latest/HASH a pointer: TIME and the size of the content's newest object
 //

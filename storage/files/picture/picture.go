@@ -1,6 +1,8 @@
 // Package picture says what a file really is, measures images as people see them, removes the
 // metadata that says where an image, video or audio file was recorded, and makes smaller images.
 //
+// Its names may change in any release.
+//
 //	info, err := picture.Inspect(file, size)  // its type; width and height of an image
 //	clean, err := picture.Strip(file, size)   // the same file without metadata, or a warning
 //	small, err := picture.Scale(ctx, file, size, 1280)
