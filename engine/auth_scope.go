@@ -2,7 +2,7 @@ package engine
 
 import "slices"
 
-// TokenScope changes what a bot's token may do. The core applies it to rights in rooms and to what
+// TokenScope changes what a bot's token may do. The engine applies it to rights in rooms and to what
 // sessions receive; feature.Access applies it to operations. nil is the scope of an ordinary token.
 type TokenScope struct {
 	ReadOnly bool `json:"read_only,omitempty"`

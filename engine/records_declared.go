@@ -11,7 +11,7 @@ func (t RecordType[T]) Declaration() lifecycle.Declaration {
 	return lifecycle.Declaration{Type: lifecycle.Type(t), Value: reflect.TypeFor[T]()}
 }
 
-// OwnRecords lists the types that the core itself writes or enforces.
+// OwnRecords lists the types that the engine itself writes or enforces.
 var OwnRecords = lifecycle.List(
 	AccountSubjects, SessionEnds, SoleSessions, nameSources, namings, guestFlags, Suspensions, IdentityLinks,
 	RoomKeys, RoomSuccessors, DerivedNames, adminNames, tenures, roomData, Introductions,

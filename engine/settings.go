@@ -8,7 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/text/emoji"
 )
 
-// Package community changes the server's settings and custom emoji. The core enforces them.
+// Package community changes the server's settings and custom emoji. The engine enforces them.
 
 // RecordSetting is the type of the records of the community's settings.
 const RecordSetting = "server.setting"

@@ -164,7 +164,7 @@ func resolves(doc fields, ref string) bool {
 }
 
 // TestAsyncAPILive: every frame of a live session is valid by the document, and the session has
-// every frame of the core.
+// every frame of the engine.
 func TestAsyncAPILive(t *testing.T) {
 	t.Parallel()
 	for _, format := range []client.Format{client.JSON, client.CBOR} {

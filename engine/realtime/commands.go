@@ -13,7 +13,7 @@ import (
 // command runs a frame. Its answer is sent, unless it is nil.
 type command func(c *connection, f *frame) (answer any, err error)
 
-// commands has the frames of the core and of features, by type.
+// commands has the frames of the engine and of features, by type.
 var commands = withFeatures(coreCommands())
 
 func coreCommands() map[string]*clientFrame {

@@ -6,7 +6,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/interactions"
 )
 
-// These tables list the frames of the core. make docs generates docs/asyncapi.yaml, the tables of
+// These tables list the frames of the engine. make docs generates docs/asyncapi.yaml, the tables of
 // docs/reference/frames.md and the page's types from them and from the frames of features.
 
 // clientFrame is a type of frame that clients send.

@@ -7,10 +7,10 @@ import (
 )
 
 // Every protocol calls Access.Admit before it reads a request, and Operation.Serve then checks the room
-// that the request names. The core's own routes and frames check their room in engine.Engine.Enter, so posts
+// that the request names. The engine's own routes and frames check their room in engine.Engine.Enter, so posts
 // and cached reads do that only once.
 //
-// The core enforces scopes, guests and the administrator's role again wherever they grant something: a
+// The engine enforces scopes, guests and the administrator's role again wherever they grant something: a
 // message may quote another room, and programs that embed the engine call no protocol.
 //
 // Rejected: deriving the class from the method and the path. Saving a message changes an account, and
@@ -26,7 +26,7 @@ const (
 	Public Access = "public"
 	// AnyToken shows nothing of any room, and changes at most the caller's own session.
 	AnyToken Access = "any token"
-	// RoomRead reads the room in its path, or only rooms that the core has checked. Every token may.
+	// RoomRead reads the room in its path, or only rooms that the engine has checked. Every token may.
 	RoomRead Access = "room read"
 	// WideRead may show something of any room, so a token for some rooms is refused.
 	WideRead Access = "wide read"

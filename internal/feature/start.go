@@ -11,7 +11,7 @@ import (
 // Settings holds the settings of a node's features. Each value has a type that its feature declares.
 type Settings []any
 
-// Starter starts a feature's service on one engine. It keeps the service in a engine.Slot if operations or
+// Starter starts a feature's service on one engine. It keeps the service in an engine.Slot if operations or
 // later features need it. stop ends its goroutines and empties the slot; it is nil if nothing has started.
 type Starter func(e *engine.Engine, settings Settings) (stop func() error, err error)
 

@@ -19,7 +19,7 @@ func WatchWithdrawals(e *engine.Engine, features ...Feature) {
 	}))
 }
 
-// Withdraw calls those hooks for a room, or for all rooms. The core does so for a single message.
+// Withdraw calls those hooks for a room, or for all rooms. The engine does so for a single message.
 func Withdraw(e *engine.Engine, b *engine.Batch, author, room engine.ID) error {
 	if hook := engine.Slot[WithdrawalHook](e).Load(); hook != nil {
 		return (*hook)(b, author, engine.MessageRef{Room: room})

@@ -90,7 +90,7 @@ var All = append(basic,
 	renewal.Feature,
 )
 
-// Records returns the types of record of the core and of all features.
+// Records returns the types of record of the engine and of all features.
 func Records() lifecycle.Catalog {
 	all := slices.Clone(engine.OwnRecords)
 	for _, f := range All {

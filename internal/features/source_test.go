@@ -50,7 +50,7 @@ var (
 	fillable = regexp.MustCompile(`^(func\(|map\[|\*|chan )`)
 )
 
-// A process may have several engines, so their state belongs in a engine.Slot.
+// A process may have several engines, so their state belongs in an engine.Slot.
 func TestNoPackageState(t *testing.T) {
 	for _, file := range slices.Concat(sourceFiles(t, "."), sourceFiles(t, "../feature"), sourceFiles(t, "../core")) {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)

@@ -1,5 +1,5 @@
 // Package accounts registers users, signs them in and out, and lets administrators manage their
-// accounts. The core verifies tokens.
+// accounts. The engine verifies tokens.
 package accounts
 
 import (

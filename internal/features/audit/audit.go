@@ -1,4 +1,4 @@
-// Package audit reads the audit log. The core writes each entry together with its action.
+// Package audit reads the audit log. The engine writes each entry together with its action.
 package audit
 
 import "github.com/klatch-chat/klatch/engine"

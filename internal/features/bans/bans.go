@@ -1,4 +1,4 @@
-// Package bans lets administrators ban users and networks. The core enforces the bans.
+// Package bans lets administrators ban users and networks. The engine enforces the bans.
 package bans
 
 import (

@@ -37,7 +37,7 @@ func start(e *engine.Engine, _ feature.Settings) (stop func() error, err error) 
 func run(ctx context.Context, e *engine.Engine) {
 	var watches []<-chan struct{}
 	guests := seats
-	guests.Name = engine.RecordGuest // the core exports only the name, which is all that Watch needs
+	guests.Name = engine.RecordGuest // the engine exports only the name, which is all that Watch needs
 	for _, watch := range []func(*engine.Engine) (<-chan struct{}, func()){
 		records.Watch, members.Watch, generations.Watch, attachments.Watch, seats.Watch, guests.Watch, engine.RoomBans.Watch,
 	} {

@@ -6,7 +6,7 @@
 //
 // Each user's vote is one record of the message, so votes on different nodes never conflict, and all end
 // with the message. As with reactions, votes are not secret, and those of blocked users are left out when read.
-// Results come from a engine.Tally, so their cost does not grow with the votes.
+// Results come from an engine.Tally, so their cost does not grow with the votes.
 //
 // A vote counts for the text that it was cast on, so editing the message sets the votes aside. editPoll keeps
 // them (edits.go, wordings.go): it allows new options and small corrections, and the results say which lines

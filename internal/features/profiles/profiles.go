@@ -91,7 +91,7 @@ type ProfileTexts struct {
 	TimeZone    string      `json:"time_zone,omitempty"`
 }
 
-// About names the user, so that the core sends guests only their own notice.
+// About names the user, so that the engine sends guests only their own notice.
 func (n *ProfileChanged) About() engine.ID { return n.User }
 
 func notice(r engine.Record[bool], _ bool) *ProfileChanged {

@@ -1,4 +1,4 @@
-// Package rooms lets users create and change rooms, and manage their members. The core finds rooms by
+// Package rooms lets users create and change rooms, and manage their members. The engine finds rooms by
 // name and checks rights.
 package rooms
 
@@ -97,7 +97,7 @@ type directRoom struct {
 }
 
 func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out engine.RoomView, err error) {
-	if len(in.Users) > feature.MaxNamed { // the core decides how many users a direct room may have
+	if len(in.Users) > feature.MaxNamed { // the engine decides how many users a direct room may have
 		return out, feature.Invalid("users", "too_long", "too many users in the request")
 	}
 	var users []engine.ID

@@ -2,7 +2,7 @@
 // some rooms, or both. A backend token reads every room in app mode.
 //
 // The scope is signed into the token, so a request reads nothing for it, and no node can lack it.
-// feature.Access applies it to operations, and the core to rights in rooms and to sessions.
+// feature.Access applies it to operations, and the engine to rights in rooms and to sessions.
 // Responses are cached by user, so those for a token with a scope bypass the cache.
 package scopes
 

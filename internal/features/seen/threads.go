@@ -7,10 +7,10 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// replySteps is how many of its newest replies the counts of a thread cover, as in the core.
+// replySteps is how many of its newest replies the counts of a thread cover, as in the engine.
 const replySteps = 1000
 
-// Set is all that one user has seen apart from their markers. It corrects what a engine.ThreadReader reads.
+// Set is all that one user has seen apart from their markers. It corrects what an engine.ThreadReader reads.
 type Set map[engine.MessageRef]record
 
 // Load reads the set of a user.
@@ -83,7 +83,7 @@ func (s Set) Scan(r *engine.ThreadReader, root engine.ID) (engine.ThreadScan, er
 		steps++
 		return reply.ID.Compare(scan.Seen) > 0 && steps < replySteps
 	})
-	if steps < replySteps || all.Mentions >= scan.Mentions { // else the core may have found mentions behind a flood
+	if steps < replySteps || all.Mentions >= scan.Mentions { // else the engine may have found mentions behind a flood
 		scan.Unread, scan.Mentions, scan.OnlyHere = all.Unread, all.Mentions, onlyHere
 	}
 	return scan, err
