@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 )
 
@@ -23,9 +24,9 @@ func (p *webPage) fetch(c *call) {
 	if c.verb != "GET" {
 		body = p.body(c.task)
 	}
-	request := fmt.Appendf(conn.out[:0], "%s /api/v1%s HTTP/1.1\r\nHost: %s\r\nCookie: klatch_session=%s\r\nX-Forwarded-For: %s\r\n"+
+	request := fmt.Appendf(conn.out[:0], "%s /api/v1%s HTTP/1.1\r\nHost: %s\r\nCookie: %s\r\nX-Forwarded-For: %s\r\n"+
 		"Sec-Fetch-Site: same-origin\r\nAccept-Encoding: gzip\r\nCache-Control: max-age=0\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
-		c.verb, c.paths[0], conn.address, p.Token, p.address(), len(body), body)
+		c.verb, c.paths[0], conn.address, p.cookie(conn.address), p.address(), len(body), body)
 	r.requests.Go(func() {
 		reused := conn.conn != nil
 		response, err := conn.exchange(request)
@@ -71,4 +72,9 @@ func (p *webPage) fetched(c *call, response reply, err error) {
 		p.shard.fail("%s %s: %d %s", c.verb, c.paths[0], response.status, upTo(response.body, 200))
 	}
 	p.stepDone(c.task)
+}
+
+// cookie returns the session cookie for the node at an address. Its name has the port.
+func (p *webPage) cookie(address string) string {
+	return "klatch_session_" + address[strings.LastIndex(address, ":")+1:] + "=" + p.Token
 }

@@ -187,8 +187,9 @@ type webProtocol struct{ Protocol }
 // Request implements Protocol.
 func (webProtocol) Request(c *Client) (string, http.Header, error) {
 	p := c.State.(*webPage)
+	address, _ := splitBase(c.base)
 	return "/api/v1/ws?markers=direct", http.Header{"Sec-Websocket-Protocol": {"klatch.v1.json"}, "Origin": {c.base},
-		"Cookie": {"klatch_session=" + p.Token}, "X-Forwarded-For": {p.address()}}, nil
+		"Cookie": {p.cookie(address)}, "X-Forwarded-For": {p.address()}}, nil
 }
 
 // Opened implements Protocol. It moves the connection to the page's loop, once the dialer has finished reading.

@@ -34,7 +34,7 @@ func (l *life) webSockets() {
 			return s
 		},
 		"cookie of a bad handshake": func() *lifeSocket {
-			s := l.dial(header{"Cookie": "klatch_session=" + l.secret("cookie of a bad handshake")})
+			s := l.dial(header{"Cookie": l.cookieName() + "=" + l.secret("cookie of a bad handshake")})
 			s.send(`{"type":"hello"}`)
 			return s
 		},

@@ -29,9 +29,9 @@ func (l *life) accounts() {
 	l.ask(401, "GET", v1+"/me", bearer(l.secrets["ada's first token"]), "")
 	l.ask(401, "GET", v1+"/me", bearer(l.secret("a token that is none")), "")
 	l.ask(401, "GET", v1+"/me", bearer(l.bob[:len(l.bob)-4]+"AAAA"), "")
-	l.ask(200, "GET", v1+"/me", header{"Cookie": "klatch_session=" + l.bob}, "")
-	l.ask(401, "GET", v1+"/me", header{"Cookie": "klatch_session=" + l.secret("a cookie that is none")}, "")
-	l.ask(403, "PATCH", v1+"/me", header{"Cookie": "klatch_session=" + l.bob, "Origin": "https://elsewhere.example"}, object("password", l.secret("a forged password")))
+	l.ask(200, "GET", v1+"/me", header{"Cookie": l.cookieName() + "=" + l.bob}, "")
+	l.ask(401, "GET", v1+"/me", header{"Cookie": l.cookieName() + "=" + l.secret("a cookie that is none")}, "")
+	l.ask(403, "PATCH", v1+"/me", header{"Cookie": l.cookieName() + "=" + l.bob, "Origin": "https://elsewhere.example"}, object("password", l.secret("a forged password")))
 	l.ask(401, "GET", v1+"/me", header{"Authorization": "Basic " + l.secret("basic")}, "")
 	l.ask(401, "GET", v1+"/me?token="+l.secret("token in the query"), nil, "")
 	l.ask(401, "GET", v1+"/me", header{"X-Api-Key": l.secret("key in another header")}, "")
@@ -102,4 +102,9 @@ func (l *life) afterwards() {
 	l.ask(200, "GET", v1+"/rooms/"+l.room+"/messages", bearer(l.ada), "")
 	l.ask(204, "POST", v1+"/logout", bearer(l.bob), "")
 	l.ask(401, "GET", v1+"/me", bearer(l.bob), "")
+}
+
+// cookieName returns the name of the session cookie, which has the node's port.
+func (l *life) cookieName() string {
+	return "klatch_session_" + l.public[strings.LastIndex(l.public, ":")+1:]
 }

@@ -6,8 +6,6 @@ import (
 	"net/http/cookiejar"
 	"net/http/httptest"
 	"net/netip"
-	"net/url"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -139,34 +137,6 @@ func TestTwoServersOnOneHost(t *testing.T) {
 	two.do(t, "POST", "/logout", "").want(204)
 	two.do(t, "GET", "/me", "").want(401)
 	one.do(t, "GET", "/me", "").want(200)
-}
-
-// TestPlainCookie: a session cookie that an earlier version has set works on, and ends with
-// the session. One of another server stays.
-func TestPlainCookie(t *testing.T) {
-	t.Parallel()
-	jar, err := cookiejar.New(nil)
-	must(t, err)
-	n, other := newNode(t, nil), newNode(t, nil)
-	b := browser{jar, n, "chat.example:8080"}
-	at := &url.URL{Scheme: "http", Host: b.host, Path: "/"}
-	plain := func(token string) { jar.SetCookies(at, []*http.Cookie{{Name: sessionCookie, Value: token, Path: "/"}}) }
-	ann := n.user(t, "ann")
-	plain(ann.token)
-	b.do(t, "GET", "/me", "").want(200)
-	b.do(t, "POST", "/logout", "").want(204)
-	if left := jar.Cookies(at); slices.ContainsFunc(left, func(c *http.Cookie) bool { return c.Name == sessionCookie }) {
-		t.Errorf("after signing out there are %v", left)
-	}
-	plain(ann.signIn().token)
-	n.user(t, "bob")
-	b.do(t, "POST", "/login", `{"username":"bob","password":"correct horse"}`).want(200)
-	b.do(t, "POST", "/logout", "").want(204)
-	b.do(t, "GET", "/me", "").want(401) // and not ann
-	plain(other.user(t, "eve").token)
-	b.do(t, "POST", "/login", `{"username":"bob","password":"correct horse"}`).want(200)
-	b.do(t, "POST", "/logout", "").want(204)
-	browser{jar, other, "chat.example"}.do(t, "GET", "/me", "").want(200)
 }
 
 func TestSecureCookies(t *testing.T) {

@@ -38,7 +38,7 @@ func (s *server) setHeaders(w http.ResponseWriter, r *request, a reply) error {
 	}
 	if a.signOut {
 		s.setCookie(w, r, http.Cookie{Name: sessionCookie, MaxAge: -1})
-		s.dropOlderSessions(w, r)
+		s.dropDirectSession(w, r)
 	}
 	if a.signIn == "" {
 		return nil
@@ -49,14 +49,13 @@ func (s *server) setHeaders(w http.ResponseWriter, r *request, a reply) error {
 	}
 	seconds := int(who.Expires.Sub(s.Now()) / time.Second)
 	s.setCookie(w, r, http.Cookie{Name: sessionCookie, Value: a.signIn, MaxAge: max(1, seconds)})
-	s.dropOlderSessions(w, r)
+	s.dropDirectSession(w, r)
 	return nil
 }
 
-// dropOlderSessions removes session cookies under the names of earlier versions, if they are
-// this server's: they would sign the user in again. Those that another server on the same host
-// has set stay.
-func (s *server) dropOlderSessions(w http.ResponseWriter, r *request) {
+// dropDirectSession removes a session cookie that has the port of Host instead of the public URL's,
+// because it would sign the user in again. One that another server on the same host has set stays.
+func (s *server) dropDirectSession(w http.ResponseWriter, r *request) {
 	token, fromCookie := credentials(r.Request)
 	for _, name := range cookie.Names(r.Request, sessionCookie)[1:] {
 		c, err := r.Cookie(name)

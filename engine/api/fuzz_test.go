@@ -101,7 +101,7 @@ func FuzzQuery(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, query string) {
-		r := &request{Request: httptest.NewRequest("GET", "/", nil), route: &route{query: messageQuery}}
+		r := &request{Request: httptest.NewRequest("GET", "/", nil)}
 		r.URL.RawQuery = query
 		q, malformed := url.ParseQuery(query)
 		params, err := r.parameters()

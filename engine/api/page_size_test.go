@@ -97,7 +97,7 @@ func TestPagesOfMessagesAreBoundedInBytes(t *testing.T) {
 	ann.wantAll("/rooms/tea/pins?limit=200", "", replies)
 	ann.wantAll("/search?q=tea&limit=200", "", all)
 
-	var pins shortPage // released clients know no cursor of pins
+	var pins shortPage // without limit and after, the list is whole
 	if ann.do("GET", "/rooms/tea/pins", nil).want(200).into(&pins); len(pins.Items) != len(replies) || pins.Next != "" {
 		t.Errorf("%d pins without limit, and next %q", len(pins.Items), pins.Next)
 	}

@@ -58,7 +58,7 @@ func TestPublicURLCookies(t *testing.T) {
 	}
 }
 
-// TestPublicURLKeepsSessions: earlier versions named the cookie by the port of the node.
+// TestPublicURLKeepsSessions: a cookie that was set without the public URL has the port of the node.
 func TestPublicURLKeepsSessions(t *testing.T) {
 	t.Parallel()
 	const old = sessionCookie + "_8080"
@@ -70,6 +70,10 @@ func TestPublicURLKeepsSessions(t *testing.T) {
 		if c := a.cookie(old); c == nil || c.MaxAge >= 0 {
 			t.Errorf("%s leaves the old cookie: %v", a, c)
 		}
+	}
+	foreign := n.anonymous(t).with("Cookie", old+"="+newNode(t, nil).user(t, "eve").token).with("Origin", publicOrigin)
+	if c := foreign.raw("POST", firstNode+basePath+"/login", annLogin).want(200).cookie(old); c != nil {
+		t.Errorf("signing in changes the cookie of another server: %v", c)
 	}
 }
 

@@ -7,18 +7,11 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
-// parameters returns the query, or an error if it is malformed. Unknown parameters are
-// ignored, for released programs may send some. Those that the released reference
-// named wrongly, such as after_message, do what it says.
+// parameters returns the query, or an error if it is malformed. Routes ignore unknown parameters.
 func (r *request) parameters() (url.Values, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return nil, fieldError("query", "malformed", "the query string is malformed")
-	}
-	for _, key := range r.route.query {
-		if name := parameters[key].name; q.Has(key) && !q.Has(name) {
-			q[name] = q[key]
-		}
 	}
 	return q, nil
 }

@@ -111,7 +111,7 @@ func TestGetWithEveryKindOfSession(t *testing.T) {
 	}})
 	n.http.URL += "/chat"
 	for name, header := range map[string]http.Header{
-		"ann": {"Cookie": {sessionCookie + "=" + n.register("ann").token}},
+		"ann": {"Cookie": {n.cookie(n.register("ann").token)}},
 		"bob": {"Authorization": {"Bearer " + n.register("bob").token}},
 		"cat": {"X-User": {"cat"}},
 	} {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -147,6 +148,12 @@ func (n *node) stop() {
 		}
 	}
 	noError(n.t, n.engine.Close()) // the store stays open for requests under way
+}
+
+// cookie returns the header Cookie of a browser that has signed in to the node.
+func (n *node) cookie(token string) string {
+	_, port, _ := net.SplitHostPort(n.http.Listener.Addr().String())
+	return sessionCookie + "_" + port + "=" + token
 }
 
 // restart is a new engine on the old store: the ring of recent events is empty.

@@ -270,7 +270,7 @@ func TestTokenSources(t *testing.T) {
 	n := newNode(t)
 	ann := n.register("ann")
 	own := n.http.URL
-	port := own[strings.LastIndex(own, ":")+1:]
+	cookie := n.cookie(ann.token)
 	for _, c := range []struct {
 		name   string
 		header http.Header
@@ -281,15 +281,16 @@ func TestTokenSources(t *testing.T) {
 		{"header", http.Header{"Authorization": {"Bearer " + ann.token}}, nil, true},
 		{"header in lower case", http.Header{"Authorization": {"bearer " + ann.token}}, nil, true},
 		{"other scheme", http.Header{"Authorization": {"Basic " + ann.token}}, nil, false},
-		{"cookie", http.Header{"Cookie": {"klatch_session=" + ann.token}}, nil, true},
-		{"cookie of our port", http.Header{"Cookie": {"klatch_session=x; klatch_session_" + port + "=" + ann.token}}, nil, true},
+		{"cookie", http.Header{"Cookie": {cookie}}, nil, true},
+		{"cookie among others", http.Header{"Cookie": {"klatch_session=x; " + cookie}}, nil, true},
+		{"cookie without our port", http.Header{"Cookie": {"klatch_session=" + ann.token}}, nil, false},
 		{"cookie of another port", http.Header{"Cookie": {"klatch_session_1=" + ann.token}}, nil, false},
-		{"cookie of our page", http.Header{"Cookie": {"klatch_session=" + ann.token}, "Origin": {own}}, nil, true},
-		{"cookie of another site", http.Header{"Cookie": {"klatch_session=" + ann.token}, "Origin": {"https://evil.example"}}, nil, false},
-		{"cookie of nowhere", http.Header{"Cookie": {"klatch_session=" + ann.token}, "Origin": {"null"}}, nil, false},
+		{"cookie of our page", http.Header{"Cookie": {cookie}, "Origin": {own}}, nil, true},
+		{"cookie of another site", http.Header{"Cookie": {cookie}, "Origin": {"https://evil.example"}}, nil, false},
+		{"cookie of nowhere", http.Header{"Cookie": {cookie}, "Origin": {"null"}}, nil, false},
 		{"token of another site's page", http.Header{"Origin": {"https://app.example"}}, fields{"token": ann.token}, true},
 		{"bad frame beats good header", http.Header{"Authorization": {"Bearer " + ann.token}}, fields{"token": "x"}, false},
-		{"bad header beats good cookie", http.Header{"Authorization": {"Bearer x"}, "Cookie": {"klatch_session=" + ann.token}}, nil, false},
+		{"bad header beats good cookie", http.Header{"Authorization": {"Bearer x"}, "Cookie": {cookie}}, nil, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r, _, err := n.tryRaw(client.JSON, c.header)

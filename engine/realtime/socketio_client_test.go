@@ -120,9 +120,8 @@ func TestI9ConnectErrors(t *testing.T) {
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t, nodeConfig{realtime: Config{MaxUserConnections: 1}})
 		ann := n.register("ann")
-		cookie := sessionCookie + "=" + ann.token
+		cookie := n.cookie(ann.token)
 		ours, other := n.http.URL, "https://elsewhere.example"
-		port := ours[strings.LastIndex(ours, ":")+1:]
 		for name, c := range map[string]struct {
 			header http.Header
 			auth   string
@@ -134,7 +133,7 @@ func TestI9ConnectErrors(t *testing.T) {
 			"no text":                {nil, `{"token":5}`, "invalid_field"},
 			"a bearer":               {http.Header{"Authorization": {"Bearer " + ann.token}, "Origin": {other}}, "", ""},
 			"our page's cookie":      {http.Header{"Cookie": {cookie}, "Origin": {ours}}, `{}`, ""},
-			"our port's cookie":      {http.Header{"Cookie": {sessionCookie + "=x; " + sessionCookie + "_" + port + "=" + ann.token}, "Origin": {ours}}, `{}`, ""},
+			"our port's cookie":      {http.Header{"Cookie": {sessionCookie + "=x; " + cookie}, "Origin": {ours}}, `{}`, ""},
 			"another page's cookie":  {http.Header{"Cookie": {cookie}, "Origin": {other}}, `{}`, "unauthorized"},
 			"no page's cookie":       {http.Header{"Cookie": {cookie}}, `{}`, ""},
 			"a token beats a cookie": {http.Header{"Cookie": {cookie}}, `{"token":"x"}`, "unauthorized"},

@@ -21,7 +21,7 @@ type Operation struct {
 	// Params describes the query, and the parameters of the path that need more than the default.
 	Params []Parameter
 	// Paged adds Limit and After to a GET, its frame and its command, and a Link header to its response.
-	// With Whole, a request that has neither gets the whole list, as clients of earlier releases expect.
+	// With Whole, a request that has neither gets the whole list.
 	Paged, Whole bool
 	Creates      bool          // the status is 201
 	Optional     bool          // a request may omit the input

@@ -215,7 +215,8 @@ func TestTraffic(t *testing.T) {
 
 func sessionOf(t *testing.T, n *node, p company.Person) *caller {
 	c := newCaller(t, n.url())
-	c.http.Jar.SetCookies(&url.URL{Scheme: "http", Host: n.addr}, []*http.Cookie{{Name: "klatch_session", Value: p.Token}})
+	at := &url.URL{Scheme: "http", Host: n.addr}
+	c.http.Jar.SetCookies(at, []*http.Cookie{{Name: "klatch_session_" + at.Port(), Value: p.Token}})
 	return c
 }
 

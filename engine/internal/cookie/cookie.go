@@ -32,19 +32,15 @@ func Name(name, host string) string {
 }
 
 // Names returns the names that a cookie may have in a request. The first is the one to set.
-// Earlier versions have set the others: by the port of Host behind a proxy too, and before
-// that without a port.
+// The second is that of a browser which has signed in at the node's own address instead of the
+// public URL. Not all its requests show that: see [origin.WithPublic].
 func Names(r *http.Request, name string) []string {
-	names := make([]string, 0, 3)
-	if public := origin.Public(r); public != nil {
-		names = append(names, Name(name, public.Host))
+	direct := Name(name, r.Host)
+	public := origin.Public(r)
+	if public == nil {
+		return []string{direct}
 	}
-	for _, other := range []string{Name(name, r.Host), name} {
-		if !slices.Contains(names, other) {
-			names = append(names, other)
-		}
-	}
-	return names
+	return slices.Compact([]string{Name(name, public.Host), direct})
 }
 
 // Find returns the cookie of a request that has the first of its Names.

@@ -19,7 +19,7 @@ func TestName(t *testing.T) {
 
 func TestFind(t *testing.T) {
 	for header, want := range map[string]string{
-		"klatch_after=old": "old", "klatch_after=old; klatch_after_80=own": "own", "klatch_after_81=other": "",
+		"klatch_after=other": "", "klatch_after=other; klatch_after_80=own": "own", "klatch_after_81=other": "",
 	} {
 		r := &http.Request{Host: "chat.example:80", Header: http.Header{"Cookie": {header}}}
 		got := ""
