@@ -21,7 +21,7 @@ var layers = [][]string{
 	{"storage", "internal/restore", "internal/feature", "internal/features", "internal/jsonout", "internal/validator"},
 	{"cluster", "engine/api", "engine/realtime", "engine/socket", "engine/socketio", "engine/internal"},
 	{"internal/node"},
-	{".", "cli", "bench", "docs/examples", "internal/compat", "internal/testenv", "internal/tools"},
+	{".", "cli", "bench", "docs/examples", "internal/testenv", "internal/tools"},
 }
 
 // separated lists the packages that must not depend on each other although the layers allow it.

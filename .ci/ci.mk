@@ -55,8 +55,8 @@ test-permissions:
 test-browser: tools
 	@$(TEST) ./web/... $(TESTFLAGS)
 
-# Whole nodes with real browsers, proxies and brokers; the upgrade from the last release, and its programs.
-E2E := ./cli/e2e/... ./internal/compat
+# Whole nodes with real browsers, proxies and brokers; the upgrade from the last release.
+E2E := ./cli/e2e/...
 
 test-e2e: tools have-releases
 	@$(TEST) -parallel 4 $(E2E) $(TESTFLAGS)

@@ -47,15 +47,15 @@ check-starved: build
 EARLIER := $(filter-out $(lastword $(RELEASED)),$(RELEASED))
 
 # For each release before the last, or those in RELEASES: a cluster whose nodes change one by one to this
-# binary and back, and the release's programs and web client against this server.
+# binary and back, and the release's web client against this server.
 RELEASES ?= $(EARLIER)
 
 check-upgrade: tools have-releases
 	@failed=0
 	for release in $(RELEASES); do
 		echo "from and to $$release"
-		TEST_RELEASES=$$release $(TEST) -parallel 4 ./cli/e2e ./internal/compat ./web/e2e \
-			-run 'Upgrade|Downgrade|^Test(Calls$$|Programs|Released)' $(TESTFLAGS) || failed=1
+		TEST_RELEASES=$$release $(TEST) -parallel 4 ./cli/e2e ./web/e2e \
+			-run 'Upgrade|Downgrade|^TestReleased' $(TESTFLAGS) || failed=1
 	done
 	exit $$failed
 

@@ -285,6 +285,8 @@ func TestLastAdministrator(t *testing.T) {
 	n := openNode(t)
 	root, other := n.AddAdmin("root"), n.AddAdmin("other")
 	n.changed(root, other, accounts.AccountChange{Disabled: ref(true)})
+	bot := n.AddBot("robot")
+	n.changed(root, bot, accounts.AccountChange{Admin: ref(true)}) // it does not count, because it cannot sign in
 	conflict := func(what string, err error) {
 		t.Helper()
 		if engine.AsError(err).Code != engine.CodeConflict {
@@ -304,6 +306,7 @@ func TestLastAdministrator(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	n.changed(engine.TheOperator, other, accounts.AccountChange{Admin: ref(false)})
+	n.changed(engine.TheOperator, bot, accounts.AccountChange{Admin: ref(false)})
 	if link, err := invites.SetupInvite(n.Engine); err != nil || link == "" {
 		t.Errorf("without an administrator there is no link: %v", err)
 	}
