@@ -30,16 +30,14 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 	rt := route{
 		method: op.Method, path: op.Path, id: op.ID, access: op.Access, summary: op.Summary, body: op.Input, bodyOptional: op.Optional, result: op.Output,
 		status: op.Status(), also: op.Errors, admin: admin, signs: op.Signs, confirms: op.Confirms, costly: op.Costly, names: op.Names,
-		object: op.Object(), auditAs: op.AuditAs, replacedBy: op.ReplacedBy, paged: op.Paged && !op.Whole,
+		object: op.Object(), auditAs: op.AuditAs, paged: op.Paged && !op.Whole,
 	}
 	if admin {
 		rt.access = op.Access.BelowAdmin()
 	}
 	if admin && !op.AdminOnly() {
-		twin := func(id string) string { return "admin" + strings.ToUpper(id[:1]) + id[1:] }
-		if rt.path, rt.id = op.AdminPath(), twin(op.ID); op.ReplacedBy != "" {
-			rt.replacedBy = twin(op.ReplacedBy)
-		}
+		rt.path = op.AdminPath()
+		rt.id = "admin" + strings.ToUpper(op.ID[:1]) + op.ID[1:]
 	}
 	path, query := op.PathParams(rt.path), op.QueryParams()
 	for _, p := range query {

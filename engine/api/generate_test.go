@@ -16,9 +16,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/tools/schema"
 )
 
-// renamedSchemas maps the names that earlier releases published to the present ones.
-var renamedSchemas = map[string]string{"MemberRole": "RoleChange"}
-
 // generatedParameter is a Parameter or Header Object of OpenAPI.
 type generatedParameter struct {
 	Name        string         `json:"name,omitempty"`
@@ -63,11 +60,6 @@ func generateComponents() (c generatedComponents, err error) {
 				g.Close(body) // as unmarshal does
 			}
 		}
-	}
-	for old, name := range renamedSchemas {
-		g.Define(old, old, func() *schema.Schema {
-			return &schema.Schema{Ref: schema.Ref(name).Ref, Deprecated: true, Description: "Deprecated: the former name of " + name}
-		})
 	}
 
 	required := func(p parameter) bool { return p.in == "path" || strings.HasSuffix(p.schema, ",required") }
@@ -123,9 +115,6 @@ func (rt route) row() string {
 	}
 	if rt.public() {
 		summary += ". Needs no token"
-	}
-	if i := slices.IndexFunc(routes, func(other route) bool { return other.id == rt.replacedBy }); i >= 0 {
-		summary += ". Deprecated: use `" + routes[i].method + " " + routes[i].path + "`"
 	}
 	var request []string
 	for _, key := range rt.query {

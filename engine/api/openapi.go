@@ -116,9 +116,6 @@ func (rt route) describe() object {
 	if ps := rt.parameters(); len(ps) > 0 {
 		o["parameters"] = ps
 	}
-	if rt.replacedBy != "" {
-		o["deprecated"], o["description"] = true, "Deprecated: use "+rt.replacedBy
-	}
 	if rt.public() {
 		o["security"] = []any{}
 	}

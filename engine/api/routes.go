@@ -42,7 +42,6 @@ type route struct {
 	names        bool   // its body or query names rooms or users
 	object       string // the parameter of the path that names a feature's own object
 	auditAs      string // see feature.Operation
-	replacedBy   string // the id of the route to use instead of this deprecated one
 	cacheable    string // Cache-Control, if not the usual one
 	serve        func(*server, *request) (reply, error)
 	// dependsOn, if set, lets HTTP cache the responses of a GET (cache_responses.go).

@@ -280,8 +280,8 @@ func TestDocumentReferences(t *testing.T) {
 	}
 	walk(d.root)
 	for _, kind := range []string{"schemas", "parameters", "headers", "responses"} {
-		for name, part := range d.at("components", kind) {
-			if r := "#/components/" + kind + "/" + name; !used[r] && part.(object)["deprecated"] == nil && name != strconv.Itoa(http.StatusMethodNotAllowed) {
+		for name := range d.at("components", kind) {
+			if r := "#/components/" + kind + "/" + name; !used[r] && name != strconv.Itoa(http.StatusMethodNotAllowed) {
 				t.Errorf("nothing uses %s", r)
 			}
 		}

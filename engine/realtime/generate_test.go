@@ -69,11 +69,6 @@ func TestDocsAreGenerated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Released documents had one schema for messages and search results.
-	marks := *schemas["FoundMessage"].Properties["marks"]
-	marks.Deprecated, marks.Description = true, "Only in responses to search: see FoundMessage"
-	schemas["Message"].Properties["marks"] = &marks
-
 	schema.CheckSection(t, "docs/asyncapi.yaml", d.yaml(schemas))
 	schema.CheckSection(t, "docs/reference/frames.md", d.tables())
 }

@@ -30,7 +30,6 @@ type Operation struct {
 	Confirms     bool          // it may set Call.Unconfirmed
 	Signs        bool          // it stores nothing, as when it signs a token, so the response has no durability
 	Errors       []engine.Code // the codes that it adds to those of every route
-	ReplacedBy   string        // deprecates the route, and names the one to use
 	// Shared, if set, lets callers share one encoded response of a GET without parameters. It runs for each
 	// request, and returns what the output depends on, or nil if this caller may not see the common one.
 	Shared func(e *engine.Engine, who *engine.Identity) []engine.Subject

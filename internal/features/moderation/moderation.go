@@ -65,8 +65,9 @@ var Feature = feature.Feature{
 		},
 		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(ban),
 	}, {
+		// A frame cannot name a user in a path, so the frame and the command use this route instead of the next.
 		ID: "unbanFromRoom", Access: feature.RoomManage, Summary: "Lift a user's ban from a room",
-		Method: "POST", Path: "/rooms/{room}/unban", Frame: "unban_from_room", Command: "room-unban", ReplacedBy: "removeRoomBan",
+		Method: "POST", Path: "/rooms/{room}/unban", Frame: "unban_from_room", Command: "room-unban",
 		Samples: []string{"general mallory"}, Example: `{"user":"{user}"}`,
 		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(unban),
 	}, {

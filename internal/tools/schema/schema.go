@@ -14,7 +14,6 @@ type Schema struct {
 	Ref         string `json:"$ref,omitempty"`
 	Type        Types  `json:"type,omitempty"`
 	Description string `json:"description,omitempty"`
-	Deprecated  bool   `json:"deprecated,omitempty"`
 
 	Const    any      `json:"const,omitempty"`
 	Enum     []string `json:"enum,omitempty"`
