@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,7 +15,6 @@ import (
 
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
-	"github.com/klatch-chat/klatch/internal/testenv/released"
 )
 
 var question = json.RawMessage(`{"body":"Tea?","data":{"klatch":{"buttons":[{"label":"Yes","value":"yes"}]}}}`)
@@ -99,9 +97,10 @@ func TestInteractionsAcrossNodes(t *testing.T) {
 	}
 }
 
-// pressChanged presses a button of a message that its bot has changed since.
-func pressChanged(t *testing.T, binary string) error {
-	n := newGroup(t, binary, 1).nodes[0]
+// The Go client sends the version that it has.
+func TestPressOfChangedMessage(t *testing.T) {
+	t.Parallel()
+	n := newGroup(t, buildKlatch(t), 1).nodes[0]
 	ada := rest(t, n.url(), "ada", "tea")
 	mustSucceed(t, ada.Do(t.Context(), "GET", "/me", nil, nil))
 	n.mustKlatch("admin", "user", "add", "--bot", "robot")
@@ -116,27 +115,9 @@ func pressChanged(t *testing.T, binary string) error {
 		t.Errorf("a press of the current version returned %q, %v", answer, err)
 	}
 	_, err := ada.Press(t.Context(), old, "yes", "")
-	return err
-}
-
-// The Go client sends the version that it has.
-func TestPressOfChangedMessage(t *testing.T) {
-	t.Parallel()
-	err := pressChanged(t, buildKlatch(t))
 	if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Code != "conflict" || refusal.Fields[0].Code != "stale" {
 		t.Errorf("a press of the old version returned %v", err)
 	}
-}
-
-// The Go client can still press on a node that knows no versions.
-func TestPressBeforeUpgrade(t *testing.T) {
-	t.Parallel()
-	selected := released.Selected(t)
-	i := slices.IndexFunc(selected, func(r released.Release) bool { return r.Version == "v0.5.0" })
-	if i < 0 {
-		t.Skip("only v0.5.0 has buttons without versions: make check-upgrade selects it")
-	}
-	mustSucceed(t, pressChanged(t, selected[i].Binary(t)))
 }
 
 // The presses of a system message reach the backend's socket, or a webhook that covers the room.

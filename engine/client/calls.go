@@ -119,8 +119,8 @@ func (c *Client) answer(l *link, r *reply) bool {
 		return r.Type != TypeError // the caller no longer waits
 	}
 	err := r.err()
-	if w := k.request.Watch; w != nil {
-		err = l.keepWatch(w, err)
+	if err == nil && k.request.Watch != nil { // a refused watch would make every later hello fail
+		c.watch.Store(k.request.Watch)
 	}
 	if err != nil {
 		c.end(l, k, nil, err)

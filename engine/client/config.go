@@ -30,11 +30,10 @@ type Config struct {
 
 	// DirectMarkersOnly opts out of the read markers of other users, except in direct rooms and
 	// private rooms of up to four.
-	// Nodes of earlier versions ignore it.
 	DirectMarkersOnly bool
 
 	// Watch limits presence, typing and profiles to what is on screen, and replaces the reactions and
-	// votes of a crowd by totals. With nil, and from nodes of earlier versions, everything arrives.
+	// votes of a crowd by totals. With nil, everything arrives.
 	Watch *Watch
 
 	// OnEvent receives everything except the replies to calls, in order. It may use every method of

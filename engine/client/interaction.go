@@ -3,10 +3,8 @@ package client
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 )
 
@@ -41,10 +39,6 @@ func (r REST) Press(ctx context.Context, shown Message, value, nonce string) (an
 	}
 	var out struct{ Body string }
 	err = r.Do(ctx, http.MethodPost, path, in, &out)
-	if refusal, ok := errors.AsType[*Error](err); ok && slices.Contains(refusal.Fields, FieldError{Field: "version", Code: "unknown"}) {
-		delete(in, "version")
-		err = r.Do(ctx, http.MethodPost, path, in, &out)
-	}
 	return out.Body, err
 }
 

@@ -25,7 +25,6 @@ type link struct {
 	// Owned by the reading goroutine.
 	attempt       int // of reconnecting; 0 for the link of Dial
 	wasReady      bool
-	watching      bool   // as ready said
 	pendingCursor string // cursor of a ready that did not resume, until reset arrives
 	refusal       *Error // the last error that did not answer a call
 	end           *CloseError

@@ -58,7 +58,7 @@ func (l *link) ready(ev Event) error {
 	if l.sent != "" && !r.Resumed {
 		l.pendingCursor, cursor = r.Cursor, ""
 	}
-	l.wasReady, l.watching = true, r.Watching
+	l.wasReady = true
 	l.watch.relax(watchLimits{
 		ping: r.Heartbeat.interval() + r.Heartbeat.timeout()/2,
 		dead: r.Heartbeat.interval() + r.Heartbeat.timeout(),

@@ -27,13 +27,3 @@ func (c *Client) SetWatch(ctx context.Context, w Watch) error {
 	_, err := c.call(ctx, request{Type: "watch", Watch: w.clone()}, true)
 	return err
 }
-
-// keepWatch handles the reply to SetWatch. A refused watch would make every later hello fail. But an
-// older node refuses only because it does not know the frame, and sends everything anyway.
-func (l *link) keepWatch(w *Watch, refusal error) error {
-	if refusal != nil && (l.watching || l.client.cfg.Watch == nil) {
-		return refusal
-	}
-	l.client.watch.Store(w)
-	return nil
-}

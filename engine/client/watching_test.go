@@ -20,14 +20,14 @@ func TestWatchIsOptional(t *testing.T) {
 func TestWatchSurvivesReconnects(t *testing.T) {
 	s := newScript(t)
 	c, p := s.open(func(c *Config) { c.Watch = &Watch{} })
-	reconnect := func(want string, watching bool) {
+	reconnect := func(want string) {
 		t.Helper()
 		_ = p.conn.NetConn().Close()
 		p = s.next()
 		if got := fmt.Sprint(p.next("hello")["watch"]); got != want {
 			t.Fatalf("hello watches %s, want %s", got, want)
 		}
-		p.say(strings.Replace(scriptReady, `"user"`, fmt.Sprintf(`"watching":%v,"user"`, watching), 1))
+		p.say(strings.Replace(scriptReady, `"user"`, `"watching":true,"user"`, 1))
 	}
 	result := make(chan error, 1)
 	set := func(room string) {
@@ -46,14 +46,11 @@ func TestWatchSurvivesReconnects(t *testing.T) {
 
 	go set("first")
 	p.next("watch")
-	reconnect("map[]", true) // before the ack
+	reconnect("map[]") // before the ack
 	respond("ack", false)
 	go set("invalid")
 	respond("error", true)
-	reconnect("map[rooms:[first]]", false) // to an older node
-	go set("second")
-	respond("error", false)
-	reconnect("map[rooms:[second]]", true)
+	reconnect("map[rooms:[first]]")
 }
 
 func TestReturnHint(t *testing.T) {
