@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"net/url"
 	"slices"
 	"time"
-
-	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -30,9 +27,6 @@ const (
 	aloneFor     = 30 * time.Second
 	answerGrace  = 5 * time.Second  // after the last ring
 	connectGrace = 15 * time.Second // for the media of somebody who was admitted in time
-	// The web client of v0.5.0 joins again at once when it is removed, and gives up only if it is refused.
-	// So the room stays closed this long after such a client has gone.
-	closedFor = 5 * time.Second
 )
 
 // lastClosed has the ID of the latest closed call of a direct room. IDs sort by time, also as text.
@@ -57,10 +51,7 @@ func (d directCall) closed() bool { return !d.ID.IsZero() && d.ID.String() == d.
 
 // outdates reports whether a ticket belongs to a closed call.
 func (d directCall) outdates(t ticket) bool {
-	if t.Previous == nil {
-		return d.closed()
-	}
-	return *t.Previous < d.previous
+	return t.Previous < d.previous
 }
 
 // overdue reports whether the call has lacked a second person for too long, as far as this node knows.
@@ -76,7 +67,6 @@ func (d directCall) overdue(p presence, now time.Time) bool {
 type sightings struct {
 	activeAt   time.Time               // when somebody's media last worked; zero: not since this node's start
 	togetherAt time.Time               // the same for two people at once
-	unboundAt  time.Time               // when LiveKit last had a participant whose ticket is not Bound
 	recent     map[engine.ID]time.Time // activeAt of each user, for aloneFor; replaced, never changed
 }
 
@@ -92,12 +82,10 @@ func (p *presence) note(now time.Time) {
 	if len(active) > 1 {
 		p.togetherAt = now
 	}
-	if slices.ContainsFunc(p.participants, func(p participant) bool { return !p.Bound }) {
-		p.unboundAt = now
-	}
 }
 
-// closeOverdue follows a poll of all rooms. Every node runs it, because the elected one may be of v0.5.0.
+// closeOverdue follows a poll of all rooms. Every node runs it, because a node admits nobody to a call that
+// it finds overdue.
 func (s *service) closeOverdue() error {
 	if s.failures > 0 || !s.engine.Ready() {
 		return nil
@@ -128,17 +116,6 @@ func closeCall(u *engine.Update, room, id engine.ID) error {
 		return err
 	}
 	return lastClosed.Set(u, engine.OfRoom(room), "", id.String())
-}
-
-// resumedTicket returns the ticket in the token that LiveKit has sent to a browser, and that the browser
-// presents when it reconnects. The token needs no check: it can only cause a refusal.
-func (s *service) resumedTicket(query url.Values, room engine.ID) ticket {
-	var claims struct {
-		jwt.RegisteredClaims
-		Metadata string
-	}
-	_, _, _ = jwt.NewParser().ParseUnverified(query.Get("access_token"), &claims) // a first connection has a placeholder
-	return s.tickets.open(&participantInfo{Identity: claims.Subject, Metadata: claims.Metadata}, room)
 }
 
 // CallDeparture says which call a user leaves.

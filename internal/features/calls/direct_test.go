@@ -77,9 +77,7 @@ func TestReturnJustAfterTheLimit(t *testing.T) {
 		w.poll(2)
 		w.refused(w.bob, room, "lost")
 		w.annIsIn(room, 2, false)
-		w.poll(4)
-		w.refused(w.ann, room, "lost") // the web client of v0.5.0 tries this
-		w.poll(2)
+		w.poll(6)
 		w.join(room, w.bob)
 		w.annIsIn(room, 2, false)
 		if w.lines(room, lasted+"60", going); !w.show(w.ann, room).Ring {
@@ -91,13 +89,9 @@ func TestReturnJustAfterTheLimit(t *testing.T) {
 func TestReconnectEntersNoLaterCall(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		room := w.talk(w.bob)
-		w.join(room, w.bob)
-		released := "access_token=" + strings.TrimPrefix(w.last.Load().Header.Get("Authorization"), "Bearer ")
-		w.connects(w.bob, room, released, http.StatusSwitchingProtocols)
 		w.hangUp(room)
 		for range 2 { // without a call, and while one rings
 			w.connects(w.bob, room, "previous=", http.StatusForbidden)
-			w.connects(w.bob, room, released, http.StatusServiceUnavailable)
 			w.join(room, w.ann)
 			w.poll(2)
 		}

@@ -109,7 +109,7 @@ func (s *service) changes() (changes []change, failure error) {
 		}
 		direct, err := directCallOf(s.engine, room)
 		if failure = cmp.Or(failure, err); direct.closed() {
-			if len(p.participants) == 0 && !p.unread && s.engine.Now().Sub(p.unboundAt).Abs() >= closedFor {
+			if len(p.participants) == 0 && !p.unread {
 				changes = append(changes, change{room, call.ID, func(b *engine.Batch) error { return end(b, room, call, p.togetherAt) }})
 			}
 		} else if slices.ContainsFunc(active, answers) {

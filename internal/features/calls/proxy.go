@@ -87,11 +87,7 @@ func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.
 		return err
 	}
 	query := r.URL.Query()
-	switch resumed := s.resumedTicket(query, c.Room); {
-	case !query.Has("previous") && resumed.Previous != nil && direct.outdates(resumed):
-		// This is the web client of v0.5.0. After a 403 it would join anew, as if its user had pressed the button.
-		http.Error(w, errEnded.Message, http.StatusServiceUnavailable)
-		return nil
+	switch {
 	case may.level == excluded:
 		return &engine.Error{Code: engine.CodeForbidden, Message: may.detail}
 	case direct.closed() || query.Has("previous") && query.Get("previous") < direct.previous:
@@ -101,7 +97,7 @@ func join(w http.ResponseWriter, r *http.Request, c *feature.Call, client netip.
 		return nil
 	}
 	at := &seat{ticket: newTicket(c.Engine, c.Who, client), room: c.Room, level: may.level}
-	at.Previous, at.Bound = &direct.previous, query.Has("previous")
+	at.Previous = direct.previous
 	return s.forward(w, r, at)
 }
 

@@ -66,7 +66,7 @@ func (s *service) admission(who *engine.Identity, room engine.ID) (rights, error
 		return r, err
 	}
 	if direct, err := directCallOf(s.engine, room); err != nil || direct.closed() {
-		return rights{excluded, "lost", errEnded.Message}, err // the web client of v0.5.0 can explain this reason
+		return rights{excluded, "lost", errEnded.Message}, err
 	}
 	present := s.present()
 	if present[room].has(who.User) {

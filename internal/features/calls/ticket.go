@@ -20,8 +20,7 @@ type ticket struct {
 	Address  netip.Addr
 	Node     string
 	At       engine.Time
-	Previous *string // the room's lastClosed at that time; nil from a node of v0.5.0
-	Bound    bool    // the client names Previous in each connection, so it cannot enter a later call
+	Previous string // the room's lastClosed at that time
 }
 
 func newTicket(e *engine.Engine, who *engine.Identity, address netip.Addr) ticket {
