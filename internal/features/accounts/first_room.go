@@ -54,7 +54,7 @@ func createFirst(b *engine.Batch, admin engine.ID) (engine.ID, error) {
 }
 
 // UntouchedFirst returns the first administrator's room if nobody has written there, and its owner
-// creates a room of that name. Programs that set up a server for an earlier version do that.
+// creates a room of that name. Scripts that set up a server often do that.
 func UntouchedFirst(b *engine.Batch, owner engine.ID, name string) (engine.ID, error) {
 	id := engine.DerivedID("room", firstRoomName)
 	if name != firstRoomName {

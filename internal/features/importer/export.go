@@ -29,7 +29,6 @@ type Export struct {
 	reactions map[string]int          // by emoji
 	spool     spool
 	total     uint64
-	hasData   bool
 	begun     time.Time
 }
 
@@ -115,7 +114,6 @@ func (x *Export) Message(m record.Message) error {
 	if m.Time.After(x.newest) && m.Time.Before(x.begun) {
 		x.newest = m.Time
 	}
-	x.hasData = x.hasData || m.Data != ""
 	x.posts[m.Author]++
 	x.sizes[m.Room]++
 	if x.total++; x.total%1024 == 0 {
@@ -214,7 +212,7 @@ func (x *Export) SetEmail(key, address string) {
 }
 
 func (x *Export) request(dryRun bool) planRequest {
-	in := planRequest{DryRun: dryRun, HasData: x.hasData, Newest: engine.Time(max(0, x.newest.UnixMilli())), People: x.People(), Messages: x.sizes}
+	in := planRequest{DryRun: dryRun, Newest: engine.Time(max(0, x.newest.UnixMilli())), People: x.People(), Messages: x.sizes}
 	in.Oldest = in.Newest
 	for _, oldest := range x.oldest {
 		in.Oldest = min(in.Oldest, engine.Time(oldest.UnixMilli()))

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
@@ -17,22 +16,17 @@ import (
 // Requests and responses are gob, except the content of a file. The names have a version, because the
 // command and the node may be different binaries.
 const (
-	stepPlan   = "plan-3"
+	stepPlan   = "plan-3-data"
 	stepEmoji  = "emoji-1"
 	stepFile   = "file-1"
 	stepBatch  = "batch-3"
 	stepFinish = "finish-1"
 
 	// An undo sends a plan, then all messages, then each room, then the end.
-	stepUndo     = "undo-2"
+	stepUndo     = "undo-2-subjects"
 	stepUndoFind = "undo-find-1"
 	stepUndoRoom = "undo-room-1"
 	stepUndoEnd  = "undo-end-1"
-
-	// withSubjects follows the name of a plan that has subjects and keys, which an older node would ignore.
-	withSubjects = "-subjects"
-	// withData replaces it if an older node would also drop the data of messages or an introduction, or overlook misread ids.
-	withData = "-data"
 )
 
 // Node sends one step to a Server, and returns the response.
@@ -41,26 +35,11 @@ type Node func(ctx context.Context, step string, query url.Values, body io.Reade
 type planRequest struct {
 	DryRun         bool
 	Mail           bool              // the node must be able to send e-mail
-	HasData        bool              // some messages have
 	Oldest, Newest engine.Time       // of the export's messages
 	Messages       map[string]uint64 // by the key of a room
 	People         []record.Person
 	Rooms          []record.Room
 	Accounts       map[string]string // usernames that the operator has chosen, by the key of a person
-}
-
-// step returns the name under which a plan is sent.
-func (in planRequest) step(name string) string {
-	misreadPerson := slices.ContainsFunc(in.People, func(p record.Person) bool { return p.MisreadSubject != "" })
-	misreadRoom := slices.ContainsFunc(in.Rooms, func(r record.Room) bool { return r.MisreadKey != "" })
-	introduced := slices.ContainsFunc(in.Rooms, func(r record.Room) bool { return r.Introduced })
-	if name == stepPlan && (in.HasData || introduced || misreadPerson || misreadRoom) {
-		return name + withData
-	}
-	if slices.ContainsFunc(in.People, func(p record.Person) bool { return p.Subject != "" }) {
-		return name + withSubjects
-	}
-	return name
 }
 
 type plan struct {

@@ -97,7 +97,7 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 	if err := r.confirm(ctx, in); err != nil {
 		return err
 	}
-	if r.plan, err = call[plan](ctx, r.Node, in.step(stepPlan), in); err != nil {
+	if r.plan, err = call[plan](ctx, r.Node, stepPlan, in); err != nil {
 		return err
 	}
 	r.Report.Mappings = mappings(in.People, r.plan)
@@ -125,7 +125,7 @@ func (r *runner) confirm(ctx context.Context, in planRequest) error {
 		return nil
 	}
 	in.DryRun = true
-	p, err := call[plan](ctx, r.Node, in.step(stepPlan), in)
+	p, err := call[plan](ctx, r.Node, stepPlan, in)
 	if err != nil {
 		return err
 	}

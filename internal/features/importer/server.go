@@ -128,7 +128,7 @@ var (
 // Serve carries out one step of a Node, and returns the response.
 func (s *Server) Serve(ctx context.Context, step string, query url.Values, body io.Reader) ([]byte, error) {
 	switch step {
-	case stepPlan, stepPlan + withSubjects, stepPlan + withData:
+	case stepPlan, "plan-3", "plan-3-subjects": // the command of v0.7.0 sends any of these
 		return serve(ctx, s, body, s.plan)
 	case stepEmoji:
 		return serve(ctx, s, body, s.addEmoji)
@@ -136,7 +136,7 @@ func (s *Server) Serve(ctx context.Context, step string, query url.Values, body 
 		return serve(ctx, s, body, s.addBatch)
 	case stepFinish:
 		return serve(ctx, s, body, s.finish)
-	case stepUndo, stepUndo + withSubjects:
+	case stepUndo, "undo-2": // the command of v0.7.0 sends either
 		return serve(ctx, s, body, s.beginUndo)
 	case stepUndoFind:
 		return serve(ctx, s, body, undoing(s, (*undo).find))

@@ -45,7 +45,7 @@ func (u *Undone) count(kind, reason, name string) {
 // Undo removes from a node what imports of an export have stored. The export has been read.
 func (x *Export) Undo(ctx context.Context, node Node, dryRun bool) (Undone, error) {
 	in := x.request(dryRun)
-	p, err := call[plan](ctx, node, in.step(stepUndo), in)
+	p, err := call[plan](ctx, node, stepUndo, in)
 	if err != nil {
 		return Undone{}, err
 	}

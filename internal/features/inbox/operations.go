@@ -91,7 +91,6 @@ type readMark struct {
 	ID string `json:"id" schema:"Id"`
 }
 
-// keepUnread is in the query, because earlier versions refuse a body with an unknown field.
 var keepUnread = feature.Parameter{Name: "keep_unread", Schema: "type=boolean,default=false", Description: "Leave the room's read_up_to as it is"}
 
 func markRead(ctx context.Context, c *feature.Call, in readMark) (feature.None, error) {

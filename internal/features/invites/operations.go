@@ -1,7 +1,6 @@
 package invites
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,11 +84,8 @@ func addInvitation(ctx context.Context, c *feature.Call, in newInvitation) (out 
 }
 
 func checkUses(input map[string]any) error {
-	switch input["uses"] {
-	case 0:
+	if input["uses"] == 0 {
 		return errors.New("--uses: at least one person must be able to use it")
-	case 1:
-		delete(input, "uses") // earlier versions refuse the field
 	}
 	return nil
 }
@@ -106,7 +102,7 @@ func roleOf(i engine.Invitation) string {
 
 // Fields implements feature.Details.
 func (m *madeInvitation) Fields(server string) []string {
-	link := server + "/#invite=" + cmp.Or(m.Code, m.Invite) // an older node has no codes
+	link := server + "/#invite=" + m.Code
 	return []string{"invite", m.Invite, "link", link, "id", m.Invitation.ID.String(), "for", roleOf(m.Invitation), "expires", feature.TimeText(m.Invitation.ExpiresAt)}
 }
 

@@ -45,7 +45,6 @@ var Feature = feature.Feature{
 		func(engine.Record[item], bool) *LaterChanged { return &LaterChanged{noticeType} })},
 }
 
-// keepReminder is in the query, because earlier versions refuse a body with an unknown field.
 var (
 	keepReminder = feature.Parameter{Name: "keep", Schema: "type=boolean,default=false", Description: "Keep a reminder for up to 30 days after it has fired, until you delete it or give it a new time"}
 	withReminded = feature.Parameter{Name: "reminded", Schema: "type=boolean,default=false", Description: "Also list the kept reminders that have fired"}

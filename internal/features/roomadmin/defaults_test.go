@@ -94,7 +94,7 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 	}
 }
 
-// Programs of earlier versions set up a server by making the first room themselves.
+// Scripts set up a server by making the first room themselves.
 func TestFirstRoomMadeAgain(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
