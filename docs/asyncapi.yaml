@@ -2182,7 +2182,6 @@ components:
         event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions'}
         everyone: {type: boolean, description: The whole room is mentioned, const: true}
         id: {$ref: '#/components/schemas/Id'}
-        marks: {type: array, description: 'Only in responses to search: see FoundMessage', deprecated: true, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
         mention_count: {type: integer, description: 'The number of mentioned members, if groups raise it above 250. Then mentions has those whom the body names, and a few of the others. In a socket''s event these include the receiver, if mentioned', minimum: 1}
         mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
         nonce: {type: string}
