@@ -1741,7 +1741,7 @@ components:
       summary: The first notice of a session
       payload:
         type: object
-        required: [type, user, node, rooms, cursor, resumed, heartbeat]
+        required: [type, user, node, rooms, cursor, resumed, heartbeat, max_message, at]
         properties:
           at: {$ref: '#/components/schemas/Time', description: 'The time on the node''s clock, for clients whose own clock is wrong'}
           build: {type: string, description: Tells a watching session which build of the web client this node serves}

@@ -94,9 +94,9 @@ type Ready struct {
 	Resumed   bool            `json:"resumed"` // the client's cursor was accepted: the missed events follow, then a checkpoint
 	Heartbeat HeartbeatNotice `json:"heartbeat"`
 	// MaxMessage is the most bytes of UTF-8 that the body of a message may have.
-	MaxMessage int `json:"max_message" schema:"minimum=1,optional"`
+	MaxMessage int `json:"max_message" schema:"minimum=1"`
 	// At is the time on the node's clock, for clients whose own clock is wrong.
-	At Time `json:"at" schema:"optional"`
+	At Time `json:"at"`
 	// CatchingUp reports that the missed events must first be read from the log. Live events follow
 	// the first checkpoint without this field. Absent: the session is live at once.
 	CatchingUp bool `json:"catching_up,omitempty"`

@@ -41,7 +41,7 @@ type newInvite struct {
 type invite struct {
 	Invite    string      `json:"invite" schema:"minLength=1"`
 	ExpiresAt engine.Time `json:"expires_at"`
-	Code      string      `json:"code" schema:"minLength=1,optional"` // a short form of the token, for links
+	Code      string      `json:"code" schema:"minLength=1"` // a short form of the token, for links
 }
 
 func createInvite(ctx context.Context, c *feature.Call, in newInvite) (invite, error) {

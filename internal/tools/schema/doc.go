@@ -19,7 +19,6 @@
 //	Name             the value has a shared schema of scalars.go
 //	maxLength=100    a keyword of JSON Schema; | separates the values of enum and type
 //	required         the field is always present, although it has omitempty
-//	optional         the field is always present, but earlier releases do not send it
 //
 // On a slice, all but minItems and maxItems apply to the elements. A line such as
 // //schema:minProperties=1 in a type's doc comment constrains the whole object;

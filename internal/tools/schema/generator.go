@@ -91,7 +91,7 @@ func (g *Generator) of(t reflect.Type, tag, where string) *Schema {
 	var ofList, ofValue []string
 	for word := range strings.SplitSeq(tag, ",") {
 		switch {
-		case word == "" || word == "required" || word == "optional":
+		case word == "" || word == "required":
 		case unicode.IsUpper(rune(word[0])):
 			scalar = word
 		case strings.HasPrefix(word, "minItems=") || strings.HasPrefix(word, "maxItems="):
@@ -217,7 +217,7 @@ func (g *Generator) addFields(s *Schema, t reflect.Type) {
 		if !omitted && f.Type.Kind() == reflect.Pointer {
 			field = field.orNull()
 		}
-		if words := strings.Split(tag, ","); slices.Contains(words, "required") || !omitted && !slices.Contains(words, "optional") {
+		if !omitted || slices.Contains(strings.Split(tag, ","), "required") {
 			s.Required = append(s.Required, name)
 		}
 		doc, err := g.comments.ofField(t, f.Name)

@@ -26,7 +26,7 @@ type note struct {
 	Size    uint       `json:"size,omitempty" schema:"required"`
 	Color   *string    `json:"color,omitempty" schema:"enum=red|blue,default=red"`
 	Due     time.Time  `json:"due,omitzero" schema:"type=string,format=date-time"`
-	Data    any        `json:"data" schema:"optional"`
+	Data    any        `json:"data"`
 	Secret  chan error `json:"-"`
 }
 
@@ -48,7 +48,7 @@ func TestPublish(t *testing.T) {
 	}
 	const want = `{
 		"type": "object", "description": "A note with a long comment", "minProperties": 1, "additionalProperties": false,
-		"required": ["id", "parent", "next", "size"],
+		"required": ["id", "parent", "next", "size", "data"],
 		"properties": {
 			"id":      {"$ref": "#/components/schemas/Id", "description": "From the embedded struct"},
 			"readers": {"type": "array", "maxItems": 3, "items": {"$ref": "#/components/schemas/Username"}, "description": "Who may read it"},

@@ -17,7 +17,8 @@ export function room(more: Partial<Room> = {}): Room {
 
 export function ready(more: Partial<Ready> = {}): Ready {
   const heartbeat = { interval_ms: 25_000, timeout_ms: 20_000 };
-  return { type: "ready", user: me, node: "N", rooms: [room()], cursor: "c1", resumed: false, heartbeat, ...more };
+  const at = new Date().toISOString();
+  return { type: "ready", user: me, node: "N", rooms: [room()], cursor: "c1", resumed: false, heartbeat, max_message: 16_384, at, ...more };
 }
 
 export function storeWithRoom(more: Partial<Room> = {}): ChatStore {

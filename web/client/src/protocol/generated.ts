@@ -1480,7 +1480,7 @@ export interface Invite {
   invite: string;
   expires_at: string;
   /** A short form of the token, for links */
-  code?: string;
+  code: string;
 }
 
 /** An invitation with which somebody is about to register */
@@ -1619,9 +1619,9 @@ export interface MadeGrant {
 export interface MadeInvitation {
   invite: string;
   expires_at: string;
-  invitation: Invitation;
   /** A short form of the token, for links */
-  code?: string;
+  code: string;
+  invitation: Invitation;
 }
 
 /** Your account, with a new token after a change of the password */
@@ -3464,8 +3464,10 @@ export interface ServerReady {
   /** The client's cursor was accepted: the missed events follow, then a checkpoint */
   resumed: boolean;
   heartbeat: Heartbeat;
+  /** The most bytes of UTF-8 that the body of a message may have */
+  max_message: number;
   /** The time on the node's clock, for clients whose own clock is wrong */
-  at?: string;
+  at: string;
   /** Tells a watching session which build of the web client this node serves */
   build?: string;
   /** The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once */
@@ -3476,8 +3478,6 @@ export interface ServerReady {
   features?: string[];
   /** Tells a client whose hello had archived that the user may have such rooms. GET /inbox lists them */
   has_archived?: boolean;
-  /** The most bytes of UTF-8 that the body of a message may have */
-  max_message?: number;
   /** Confirms the watch of hello. Absent: the session receives every notice at once */
   watching?: boolean;
 }

@@ -307,8 +307,8 @@ export class ChatStore {
     this.people.connected(n.user.id);
     this.live.value = !n.resumed;
     this.streams.clear(); // each connection receives open streams from their start
-    if (n.max_message) this.maxMessageBytes.value = n.max_message;
-    if (n.at) this.clockSkew = Date.now() - Date.parse(n.at);
+    this.maxMessageBytes.value = n.max_message;
+    this.clockSkew = Date.now() - Date.parse(n.at);
     for (const id of this.rooms.replace(n.rooms, n.resumed)) this.removeRoom(id, n);
     if (!n.resumed) this.reset();
   }
