@@ -12,10 +12,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// unpackReleased unpacks a data directory that the first released version has written.
-func unpackReleased(t testing.TB, name string) (dir string) {
+// unpackReleased unpacks the data directory of a cluster's member of v0.1.0. The data of single nodes
+// of all releases is tested in cli/e2e/releases.
+func unpackReleased(t testing.TB) (dir string) {
 	t.Helper()
-	f, err := os.Open(filepath.Join("testdata", "released", name+".tar.gz"))
+	f, err := os.Open(filepath.Join("testdata", "released", "cluster.tar.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +79,7 @@ func derivedAnew(t testing.TB, s *Store) string {
 func TestReleasedStore(t *testing.T) {
 	t.Parallel()
 	opts := Options{Memory: minMemory}
-	dir := unpackReleased(t, "cluster")
+	dir := unpackReleased(t)
 	reading := opts
 	reading.ReadOnly = true
 	s, err := Open(dir, reading)
@@ -129,7 +130,7 @@ func TestReleasedStore(t *testing.T) {
 // same way.
 func TestReleasedSnapshot(t *testing.T) {
 	t.Parallel()
-	s, err := Open(unpackReleased(t, "cluster"), Options{Memory: minMemory, ReadOnly: true})
+	s, err := Open(unpackReleased(t), Options{Memory: minMemory, ReadOnly: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,39 +140,5 @@ func TestReleasedSnapshot(t *testing.T) {
 	install(t, to, takeChunks(t, s, chunkSize), chunkSize)
 	if got, want := dumpOf(t, to), derivedAnew(t, s); got != want {
 		t.Errorf("it shows other messages than its log makes:\n%s", firstDifference(want, got))
-	}
-}
-
-// TestReleasedNode: the data directory of a node that has just ended, and its export, hold what the
-// released version had stored.
-func TestReleasedNode(t *testing.T) {
-	t.Parallel()
-	s, err := Open(unpackReleased(t, "node"), Options{Memory: minMemory})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	f, err := os.Open("testdata/released/export.jsonl.gz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	export, err := gzip.NewReader(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	imported := openMem(t, vfs.NewMem())
-	defer imported.Close()
-	if done, err := imported.Import(t.Context(), export, nil); err != nil || done.Events != 24 {
-		t.Fatalf("%+v, %v", done, err)
-	}
-	want := derivedAnew(t, s)
-	for name, other := range map[string]*Store{"the directory": s, "the import": imported} {
-		if got := dumpOf(t, other); got != want {
-			t.Errorf("%s:\n%s", name, firstDifference(want, got))
-		}
-		if r := runCheck(t, other); !r.OK() || r.Messages != 13 {
-			t.Errorf("%s: %+v", name, r)
-		}
 	}
 }

@@ -417,7 +417,7 @@ func TestSearchEditAndFile(t *testing.T) {
 // TestSearchReleasedStore: the messages that the first released version has stored are found.
 func TestSearchReleasedStore(t *testing.T) {
 	t.Parallel()
-	s, err := Open(unpackReleased(t, "cluster"), Options{Memory: minMemory})
+	s, err := Open(unpackReleased(t), Options{Memory: minMemory})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"archive/zip"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -11,11 +12,6 @@ import (
 
 const nobody = 65534
 
-// releasedFile is a file of the first released version.
-func releasedFile(name string) string {
-	return filepath.Join("../../storage/testdata/released", name+".gz")
-}
-
 func unpack(t *testing.T, command string, args ...string) {
 	t.Helper()
 	if out, err := exec.Command(command, args...).CombinedOutput(); err != nil {
@@ -24,20 +20,27 @@ func unpack(t *testing.T, command string, args ...string) {
 }
 
 // agedDirectories makes data directories of nodes below a directory: one long in use, with a table and
-// several write-ahead logs, one that was started once, one just restored, and one just imported.
+// several write-ahead logs, one that was restarted once, one just restored, and one just imported.
 func agedDirectories(t *testing.T, home string) (list []string) {
 	t.Helper()
-	for _, name := range []string{"cluster", "node"} {
-		dir := filepath.Join(home, name)
-		if err := os.Mkdir(dir, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		unpack(t, "tar", "-xzf", releasedFile(name+".tar"), "-C", dir)
-		list = append(list, dir)
+	archive, err := zip.OpenReader("releases/testdata/v0.1.0.zip")
+	if err != nil {
+		t.Fatal(err)
 	}
-	for command, name := range map[string]string{"restore": "backup.tar", "import": "export.jsonl"} {
-		file, dir := filepath.Join(t.TempDir(), name), filepath.Join(home, command)
-		unpack(t, "sh", "-c", `gunzip <"$0" >"$1"`, releasedFile(name), file)
+	defer archive.Close()
+	fixture := t.TempDir()
+	if err := os.CopyFS(fixture, archive); err != nil {
+		t.Fatal(err)
+	}
+	cluster, node := filepath.Join(home, "cluster"), filepath.Join(home, "node")
+	if err := os.Mkdir(cluster, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	unpack(t, "tar", "-xzf", "../../storage/testdata/released/cluster.tar.gz", "-C", cluster)
+	unpack(t, "mv", filepath.Join(fixture, "directory"), node)
+	list = append(list, cluster, node)
+	for command, name := range map[string]string{"restore": "backup", "import": "export.jsonl"} {
+		file, dir := filepath.Join(fixture, name), filepath.Join(home, command)
 		if stdout, stderr, code := run(t, "admin", command, file, "--data", dir); code != 0 {
 			t.Fatalf("%s: %s%s", command, stdout, stderr)
 		}
