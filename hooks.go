@@ -72,7 +72,7 @@ func messageOf(d engine.MessageDetails) Message {
 	return m
 }
 
-func userOf(an engine.Account) User {
+func userOf(a engine.Account) User {
 	return User{ID: idText(a.ID), ExternalID: a.Subject, Username: a.Username, DisplayName: a.DisplayName, Admin: a.Admin(), Bot: a.Bot}
 }
 

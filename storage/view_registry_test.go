@@ -125,7 +125,7 @@ func (c *check) scans() {
 			wantAccounts = append(wantAccounts, engine.Account{User: u, Disabled: a.Disabled, Deleted: a.Deleted, Suspended: a.Suspended})
 		}
 	}
-	err := c.s.ScanAccounts(engine.ID{}, func(an engine.Account) bool {
+	err := c.s.ScanAccounts(engine.ID{}, func(a engine.Account) bool {
 		accounts = append(accounts, a)
 		return true
 	})

@@ -39,7 +39,7 @@ func (c caller) accounts(limit int) (all []engine.Account) {
 }
 
 func walkAdminUsers(t *testing.T, admin caller) {
-	var an engine.Account
+	var a engine.Account
 	admin.do("POST", "/admin/users", map[string]any{"username": "dora", "password": "correct horse", "display_name": "Dora"}).want(201).into(&a)
 	if a.Username != "dora" || a.DisplayName != "Dora" || a.Admin() || a.Bot || !a.Password || a.Disabled {
 		t.Errorf("a new account: %+v", a)

@@ -54,7 +54,7 @@ func TestFilteredLists(t *testing.T) {
 			{Kind: "disabled"}:           {"u5"},
 			{Kind: "admin", Search: "u"}: {"u4"},
 		} {
-			if got := allPages(t, n.Engine, accounts.FilterAccounts, root, f, func(an engine.Account) string { return a.Username }); !slices.Equal(got, want) {
+			if got := allPages(t, n.Engine, accounts.FilterAccounts, root, f, func(a engine.Account) string { return a.Username }); !slices.Equal(got, want) {
 				t.Errorf("accounts %+v, scanning %d: got %q, want %q", f, most, got, want)
 			}
 		}

@@ -289,7 +289,7 @@ func (x *restoration) describeFile(room, message engine.ID, f engine.StoredFile)
 	}
 	use := storage.NeededFile{StoredFile: f, Room: room, RoomName: r.Name, Message: message}
 	m, _ := x.store.Message(room, message, engine.ID{})
-	if i := slices.IndexFunc(m.Files, func(an engine.Attachment) bool { return a.Hash == f.Hash || a.PreviewHash == f.Hash }); i >= 0 {
+	if i := slices.IndexFunc(m.Files, func(a engine.Attachment) bool { return a.Hash == f.Hash || a.PreviewHash == f.Hash }); i >= 0 {
 		use.Name = m.Files[i].Name
 	}
 	return use

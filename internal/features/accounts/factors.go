@@ -49,7 +49,7 @@ func FactorDue(e *engine.Engine, who *engine.Identity) (bool, error) {
 }
 
 // lacksFactor reports whether an account could have a second factor and has none, or cannot be read.
-func lacksFactor(e *engine.Engine, an engine.Account) bool {
+func lacksFactor(e *engine.Engine, a engine.Account) bool {
 	if a.Bot || a.Disabled || a.Deleted || a.ID == engine.SystemUserID {
 		return false
 	}

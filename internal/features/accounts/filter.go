@@ -11,17 +11,17 @@ import (
 
 var accountKinds = map[string]func(engine.Account) bool{
 	"":          func(engine.Account) bool { return true },
-	"admin":     func(an engine.Account) bool { return a.Role == "admin" && !a.Deleted },
-	"guest":     func(an engine.Account) bool { return a.Role == engine.RoleGuest },
-	"bot":       func(an engine.Account) bool { return a.Bot && !a.Deleted },
-	"disabled":  func(an engine.Account) bool { return a.Disabled && !a.Deleted },
-	"suspended": func(an engine.Account) bool { return a.Suspended },
+	"admin":     func(a engine.Account) bool { return a.Role == "admin" && !a.Deleted },
+	"guest":     func(a engine.Account) bool { return a.Role == engine.RoleGuest },
+	"bot":       func(a engine.Account) bool { return a.Bot && !a.Deleted },
+	"disabled":  func(a engine.Account) bool { return a.Disabled && !a.Deleted },
+	"suspended": func(a engine.Account) bool { return a.Suspended },
 }
 
 // kindFilter returns the test for the accounts of a kind.
 func kindFilter(e *engine.Engine, kind string) (func(engine.Account) bool, error) {
 	if kind == "no-factor" {
-		return func(an engine.Account) bool { return lacksFactor(e, a) }, nil
+		return func(a engine.Account) bool { return lacksFactor(e, a) }, nil
 	}
 	keep, known := accountKinds[kind]
 	if !known {
@@ -43,14 +43,14 @@ func FilterAccounts(e *engine.Engine, who *engine.Identity, f feature.ListFilter
 		items, err = searchAccounts(e, f.Search, keep, limit)
 		return items, engine.ID{}, err
 	}
-	undone := func(an engine.Account) bool { return isUndone(e, a) }
+	undone := func(a engine.Account) bool { return isUndone(e, a) }
 	if f.Kind == "" {
 		if items, next, err = List(e, who, after, limit); !slices.ContainsFunc(items, undone) {
 			return items, next, err
 		}
 	}
 	page := feature.ScannedPage{Limit: limit}
-	if err := e.Store().ScanAccounts(after, func(an engine.Account) bool { return page.Add(a.ID, keep(a) && !undone(a)) }); err != nil {
+	if err := e.Store().ScanAccounts(after, func(a engine.Account) bool { return page.Add(a.ID, keep(a) && !undone(a)) }); err != nil {
 		return nil, engine.ID{}, err
 	}
 	items, err = engine.Each(page.IDs, e.LoadAccount)
@@ -61,7 +61,7 @@ func FilterAccounts(e *engine.Engine, who *engine.Identity, f feature.ListFilter
 var ImportUndone = engine.RecordType[bool]{Name: "import.undone", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
 
 // isUndone reports whether the undo of an import has deleted an account. Nobody has used it, so lists leave it out.
-func isUndone(e *engine.Engine, an engine.Account) bool {
+func isUndone(e *engine.Engine, a engine.Account) bool {
 	if !a.Deleted {
 		return false
 	}

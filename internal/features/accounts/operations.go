@@ -93,13 +93,13 @@ func listAccounts(_ context.Context, c *feature.Call, _ feature.None) (accountLi
 
 // Rows implements feature.Table.
 func (l *accountList) Rows() [][]string {
-	return feature.Rows("ID,USERNAME,ROLE,STATE,CREATED,LAST SIGN-IN,DISPLAY NAME", l.Items, func(an engine.Account) []string {
+	return feature.Rows("ID,USERNAME,ROLE,STATE,CREATED,LAST SIGN-IN,DISPLAY NAME", l.Items, func(a engine.Account) []string {
 		role, state := describe(a)
 		return []string{a.ID.String(), a.Username, role, state, feature.TimeText(a.CreatedAt), feature.TimeText(a.LastSignIn), a.DisplayName}
 	})
 }
 
-func describe(an engine.Account) (role, state string) {
+func describe(a engine.Account) (role, state string) {
 	if role, state = a.Role, "active"; a.Bot {
 		role += ", bot"
 	}

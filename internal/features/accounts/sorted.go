@@ -84,7 +84,7 @@ func selectKind(e *engine.Engine, kind string) (func(engine.ID) bool, error) {
 		return nil, err
 	}
 	selected := map[engine.ID]bool{}
-	err = e.Store().ScanAccounts(engine.ID{}, func(an engine.Account) bool {
+	err = e.Store().ScanAccounts(engine.ID{}, func(a engine.Account) bool {
 		if keep(a) && !isUndone(e, a) {
 			selected[a.ID] = true
 		}
@@ -156,7 +156,7 @@ func (k *keptOrder) resort(e *engine.Engine) (*accountOrder, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = e.Store().ScanAccounts(engine.ID{}, func(an engine.Account) bool {
+	err = e.Store().ScanAccounts(engine.ID{}, func(a engine.Account) bool {
 		if a.Deleted && !named[a.ID] && !isUndone(e, a) {
 			order.keys = append(order.keys, sortKey(deletedName, a.ID))
 		}

@@ -54,7 +54,7 @@ func (p *auditPage) Rows() [][]string {
 		}
 		return cmp.Or(names[id], id.String())
 	}
-	return feature.Rows("AT,BY,ACTION,USER,ROOM,DETAILS", p.Items, func(an engine.AuditEntry) []string {
+	return feature.Rows("AT,BY,ACTION,USER,ROOM,DETAILS", p.Items, func(a engine.AuditEntry) []string {
 		details := a.Object
 		for _, field := range slices.Sorted(maps.Keys(a.Details)) {
 			details += " " + strings.TrimSuffix(field+"="+a.Details[field], "=")

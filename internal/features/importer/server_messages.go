@@ -253,7 +253,7 @@ func (w *batchWriter) addLostFiles(m *message, now map[string]*engine.Message) [
 		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
 		lacks[i] = now[nonce] == nil && (withoutFiles || strings.Contains(text.String(), f.Note))
 		lost[f.Note] = lost[f.Note] || lacks[i] && f.Stored == nil
-		if lacks[i] && f.Stored != nil && !slices.ContainsFunc(first.Files, func(an engine.Attachment) bool { return a.Hash == f.Stored.Hash && a.Name == f.Stored.Name }) {
+		if lacks[i] && f.Stored != nil && !slices.ContainsFunc(first.Files, func(a engine.Attachment) bool { return a.Hash == f.Stored.Hash && a.Name == f.Stored.Name }) {
 			w.stamp = max(w.stamp, w.newest)
 			now[nonce] = &engine.Message{ID: w.post(m, nonce, engine.Posted{ReplyTo: first.ReplyTo}, nil, []engine.Attachment{*f.Stored})}
 		}
