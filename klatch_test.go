@@ -18,8 +18,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/klatch-chat/klatch"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/node/control"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -52,20 +54,25 @@ func TestDefaultsAndSettings(t *testing.T) {
 	s.log.want(t, "klatch admin invite add --admin")
 }
 
-// A program keeps the store format that every release opens, unless it asks for the other.
 func TestStoreFormat(t *testing.T) {
 	t.Parallel()
-	for want, settings := range map[int]map[string]string{1: nil, 2: {"store-format": "2"}} {
-		data := t.TempDir()
-		s := openSite(t, klatch.Config{Data: data, Settings: settings})
+	old := enginetest.New(t, t.TempDir(), storage.Options{}).Start(engine.Config{})
+	old.AddUser("bob")
+	if format := old.Storage.Format(); format != 1 {
+		t.Fatalf("an engine alone has written format %d", format)
+	}
+	old.Stop()
+	for name, data := range map[string]string{"new": t.TempDir(), "old": old.Dir} {
+		s := openSite(t, klatch.Config{Data: data})
 		s.do("ann", "POST", "/rooms/tea/messages", `{"body":"oolong"}`, http.StatusCreated)
-		check(t, s.chat.Close())
-		store, err := storage.Open(data, storage.Options{})
-		check(t, err)
-		if store.Format() != want {
-			t.Errorf("%v: format %d, want %d", settings, store.Format(), want)
+		if format := s.chat.Engine().Store().Format(); format != 2 {
+			t.Errorf("the %s store has format %d", name, format)
 		}
-		check(t, store.Close())
+		s.do("ann", "GET", "/rooms/tea/retention", "", http.StatusOK, `"enabled":false`)
+	}
+	_, err := klatch.Open(klatch.Config{Data: t.TempDir(), Settings: map[string]string{"store-format": "2"}})
+	if err == nil || !strings.Contains(err.Error(), "by itself: remove it") {
+		t.Errorf("with the removed setting: %v", err)
 	}
 }
 

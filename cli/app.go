@@ -21,6 +21,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/admin"
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
+	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 // The exit codes.
@@ -77,7 +78,7 @@ func newApp(stdout, stderr io.Writer) *cli.App {
 			completionCommand(), completeCommand(), manCommand(), versionCommand(),
 		},
 		Action:         noSuchCommand,
-		OnUsageError:   terminal.WrongFlag,
+		OnUsageError:   wrongFlag,
 		ExitErrHandler: func(*cli.Context, error) {}, // Main alone decides the exit code
 	}
 	adopt(app.Commands)
@@ -88,7 +89,7 @@ func newApp(stdout, stderr io.Writer) *cli.App {
 func adopt(commands []*cli.Command) {
 	for _, c := range commands {
 		c.HideHelpCommand = true
-		c.OnUsageError = terminal.WrongFlag
+		c.OnUsageError = wrongFlag
 		adopt(c.Subcommands)
 	}
 }
@@ -102,4 +103,16 @@ func noSuchCommand(c *cli.Context) error {
 		}
 	}
 	return terminal.NoSuchCommand(c, c.App.Commands)
+}
+
+// wrongFlag is terminal.WrongFlag, with a remedy for flags that no longer exist.
+func wrongFlag(c *cli.Context, err error, isSubcommand bool) error {
+	name := terminal.UnknownFlag(err)
+	if name == "format-only" { // to leave out only the flag would enable retention
+		return terminal.UsageErrorf(c, "--format-only is not a flag any more, because the store switches to format 2 by itself: do not run this command, unless you want to enable retention")
+	}
+	if remedy := config.Removed(name); remedy != "" {
+		return terminal.UsageErrorf(c, "--%s is not a setting%s", name, remedy)
+	}
+	return terminal.WrongFlag(c, err, isSubcommand)
 }

@@ -15,7 +15,7 @@ var serveTopics = []struct{ title, patterns string }{
 	{"COMMON FLAGS", "config data addr public-url acme-domain trusted-proxies registration backup-bucket smtp max-upload"},
 	{"BEFORE A RESTART", "check try-sign-on"},
 	{"NETWORK AND TLS", "base-path tls-* acme-* heartbeat-* compression"},
-	{"STORAGE AND BACKUP", "memory files-bucket backup-* erase-every store-format"},
+	{"STORAGE AND BACKUP", "memory files-bucket backup-* erase-every"},
 	{"LIMITS", "max-* rate-limit *-quota strict-rooms"},
 	{"SESSIONS AND SINGLE SIGN-ON", "session-* oidc-* mcp-oauth"},
 	{"CALLS", "livekit-* meeting-url"},

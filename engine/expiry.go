@@ -27,16 +27,13 @@ type ExpiryStep struct {
 }
 
 var (
-	errNoExpiry = &Error{Code: CodeConflict, Message: "messages cannot expire in store format 1: switch to format 2 first"}
+	errNoExpiry = &Error{Code: CodeConflict, Message: "messages cannot expire in store format 1: the store has not switched to format 2 yet"}
 	errOnHold   = &Error{Code: CodeConflict, Message: "the room is on hold: release it first"}
 )
 
-// EnableExpiry switches the stores of all nodes to format 2, which older versions cannot open. The
-// caller must make sure that every member of the cluster supports it.
+// EnableExpiry switches the stores of all nodes to format 2, unless they have it. The caller must make
+// sure that every member of the cluster supports it.
 func (e *Engine) EnableExpiry(ctx context.Context) (Receipt, error) {
-	if e.store.Format() == 0 {
-		return Receipt{}, errors.New("the store does not support expiry")
-	}
 	if e.store.Format() > 1 {
 		return e.Settled(ctx)
 	}

@@ -9,7 +9,7 @@ import (
 // the same batch, so no crash separates them. Peers, snapshots and backups get the format with those events.
 //
 // Rejected: choosing the format when a directory is created. An empty directory does not know whether it will
-// join a cluster of format 1 or receive a restore, and it counts as empty only while it has no event but its key.
+// join a cluster or receive a restore, and it counts as empty only while it has no event but its key.
 
 // WithFirstAccount makes the committer call found if this node creates the first account of its store. A node
 // that has not caught up with its cluster may do so too.

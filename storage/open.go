@@ -15,8 +15,8 @@ import (
 )
 
 // The format is the version of everything in keys.go, and of how views are derived from events of
-// known kinds. Stores begin with format 1, which all releases read. The first Expired or Skipped event
-// makes it format 2, in which messages expire and the log drops events. Nothing is rewritten for that.
+// known kinds. A store has format 1 until its first Expired or Skipped event, which every node
+// soon writes or receives. In format 2 messages expire and the log drops events. Nothing is rewritten for that.
 const (
 	formatVersion = 1
 	NewestFormat  = 2

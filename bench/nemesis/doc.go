@@ -72,8 +72,7 @@
 // # Erasure and retention
 //
 // An administrator orders erasures throughout, and sets retentions and holds after a third of the time
-// (erasure.go). With an odd seed only that switches to store format 2; otherwise read markers are dropped from
-// the start. In the end no node's files may have the text of its deleted and expired messages, no log a
+// (erasure.go). In the end no node's files may have the text of its deleted and expired messages, no log a
 // superseded marker, nothing may have gone despite a hold or too early, and klatch admin check must pass.
 // The nodes give their last answers after that erasure.
 //

@@ -103,7 +103,7 @@ func (a *archivist) setHold(ctx context.Context, n *node, room string, on bool) 
 	return err
 }
 
-// retain sets the retentions, or removes them. The first time needs every member.
+// retain sets the retentions, or removes them.
 func (a *archivist) retain(ctx context.Context, n *node, on bool) error {
 	for room, keep := range map[string]any{a.fleeting: shortKeep, a.court: shortKeep, a.lasting: longKeep} {
 		if !on {

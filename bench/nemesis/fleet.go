@@ -53,9 +53,6 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	f.profiles = hasFlag(c.Binary, "serve", "--link-previews") // of the same release
 	f.erasure = hasFlag(c.Binary, "serve", "--erase-every")
 	f.confirms = hasFlag(c.Binary, "cluster", "serve-alone")
-	if c.Seed%2 == 1 && hasFlag(c.Binary, "serve", "--store-format") { // the archivist then switches during the faults
-		c.Args = append([]string{"--store-format", "1"}, c.Args...)
-	}
 	f.jobs = hasFlag(c.Binary, "admin group detach", "--yes")
 	f.guests = hasFlag(c.Binary, "admin invite add", "--guest-room")
 	f.imports = hasFlag(c.Binary, "admin import", "--people")

@@ -152,8 +152,6 @@ func writeErasure(w io.Writer, state *erasure.Erasure) error {
 			details = phaseText(n)
 		case erasure.StateAway:
 			details = "erases when it is back; if it is gone for good, wipe its disk and run klatch cluster leave --node " + n.ID
-		case erasure.StateUnsupported:
-			details = "runs an older version, and erases after its upgrade"
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", terminal.Printable(n.ID), terminal.Printable(n.Name), terminal.Printable(n.State), timeText(n.FinishedAt), terminal.OrDash(terminal.Printable(details)))
 	}

@@ -172,7 +172,7 @@ func TestOlderNode(t *testing.T) {
 }
 
 func TestErasureIsUnfinished(t *testing.T) {
-	for _, state := range []string{erasure.StateDone, erasure.StateAway, erasure.StateUnsupported, erasure.StateErasing} {
+	for _, state := range []string{erasure.StateDone, erasure.StateAway, erasure.StateErasing} {
 		err := checkErased(erasure.Erasure{Nodes: []erasure.ErasureNode{{State: erasure.StateDone}, {State: state}}})
 		if (err == nil) != (state == erasure.StateDone) {
 			t.Errorf("with a node that is %s: %v", state, err)

@@ -16,8 +16,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
-const formatWarning = "change the store of every node to format 2, which older versions of klatch cannot open (those before v0.3.0; only a backup from before leads back)"
-
 func retentionCommand() *cli.Command {
 	room := func() cli.Flag { return &cli.StringFlag{Name: "room", Usage: "for this `ROOM` instead of the server"} }
 	return group("retention", "how long messages are kept", "retention set 90d",
@@ -29,22 +27,17 @@ func retentionCommand() *cli.Command {
 		newCommand(&cli.Command{
 			Name: "set", Usage: "set how long messages are kept", ArgsUsage: "TIME",
 			Description: "TIME is forever, or a number with the unit s, min, h, d, w or y (365 days), such as 90d. With --room it may also be default, which follows the server. Older messages are removed permanently, with their files, reactions and pins.\n" +
-				"Before a shorter time applies, the command shows what would go and asks. The first use changes a store of format 1 to format 2: see klatch admin retention enable.\n\n" +
+				"Before a shorter time applies, the command shows what would go and asks. The first use enables retention: see klatch admin retention enable.\n\n" +
 				"Examples:\n   klatch admin retention set 90d --dry-run\n   klatch admin retention set forever --room announcements\n   klatch admin retention set default --room lobby --yes",
 			Flags: append(destroyFlags(), room()),
 		}, setRetention),
 		newCommand(&cli.Command{
-			Name: "enable", Usage: "enable retention and store format 2, in which the log can shrink",
-			Description: "Owners can then set the retention of their rooms, and the messages of deleted rooms expire. In format 2, which new installations have, erasure frees the space of old read markers. " +
-				"Every member of the cluster must be running and upgraded. Releases before v0.3.0 cannot open the data afterwards: make a backup first.\n\n" +
+			Name: "enable", Usage: "enable retention without setting one",
+			Description: "Owners can then set the retention of their rooms, and the messages of deleted rooms expire.\n\n" +
 				"Example:\n   klatch admin retention enable",
-			Flags: append(destroyFlags(), &cli.BoolFlag{Name: "format-only", Usage: "change only the store's format"}),
+			Flags: destroyFlags(),
 		}, func(e *adminCommand) error {
-			in := map[string]any{}
-			if e.Bool("format-only") {
-				in["format_only"] = true
-			}
-			return e.changeRetention("POST", collection("retention/enable"), in, "", "the store has format 2")
+			return e.changeRetention("POST", collection("retention/enable"), map[string]any{}, "", "retention is enabled")
 		}))
 }
 
@@ -87,7 +80,7 @@ func holdText(h *erasure.Hold) string {
 }
 
 func writeRetention(w io.Writer, r *erasure.Retention) error {
-	fields := []string{"keeps messages", erasure.KeepText(r.Keep), "store format", map[bool]string{false: "1", true: "2"}[r.Enabled || r.StoreFormat == 2]}
+	fields := []string{"keeps messages", erasure.KeepText(r.Keep), "store format", strconv.Itoa(r.StoreFormat)}
 	for _, m := range r.BlockedBy {
 		fields = append(fields, "format 2 waits for", fmt.Sprintf("%s (%s), which is %s", m.ID, m.Name, m.State))
 	}
@@ -158,9 +151,6 @@ func (e *adminCommand) changeRetention(method string, t target, in map[string]an
 		if r.Applied {
 			return printResult(e, response, func(io.Writer, *erasure.RetentionResult) error {
 				parts := append([]string{done}, removal(&r, "removing")...)
-				if r.UpgradesStore && what != "" {
-					parts = append(parts, "the store has switched to format 2, which older versions of klatch cannot open")
-				}
 				return e.printf("%s", strings.Join(parts, "; "))
 			})
 		}
@@ -171,9 +161,7 @@ func (e *adminCommand) changeRetention(method string, t target, in map[string]an
 		if what != "" {
 			parts = slices.Insert(parts, 0, what)
 		}
-		if r.UpgradesStore {
-			parts = append(parts, formatWarning)
-		} else if r.Enables {
+		if r.Enables {
 			parts = []string{"enable retention, so that owners can set that of their rooms, and the messages of deleted rooms expire"}
 		} else if what == "" {
 			parts = []string{"change nothing: " + done}

@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/node/config"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
+	"github.com/klatch-chat/klatch/storage"
 
 	"github.com/klatch-chat/klatch/internal/node/control"
 )
@@ -132,9 +135,11 @@ func TestJoinNamesOnlyItself(t *testing.T) {
 // A node with data that has never met the nodes of its --join may lack their holds, and may be newer than they are.
 func TestNodeThatHasMetNobody(t *testing.T) {
 	inSimulation(t, func(t *testing.T) {
-		x := examine(t, t.TempDir(), values{"store-format": "1"}).signUp()
+		old := enginetest.New(t, t.TempDir(), storage.Options{}).Start(engine.Config{}) // writes format 1
+		old.AddUser("bob")
+		old.Stop()
 		flags := values{"cluster-addr": "127.0.0.1:0", "erase-every": "1s"}
-		x = x.restart(values{"cluster-addr": "127.0.0.1:0", "erase-every": "1s", "join": unusedAddress(t)})
+		x := examine(t, old.Dir, values{"cluster-addr": "127.0.0.1:0", "erase-every": "1s", "join": unusedAddress(t)}).signUp()
 		x.begins("member_missing", "no member responds at --join")
 		if status, text := x.call("POST", "/admin/retention/enable", object{"confirm": true}); status != http.StatusConflict {
 			t.Errorf("enabling retention: %d %s", status, text)

@@ -18,7 +18,6 @@ var errFilesInUse = &engine.Error{Code: engine.CodeUnavailable, Message: "a back
 func (n *node) erasureSettings(c config.Config, store *storage.Store, uploads *files.Store, now func() time.Time) erasure.Config {
 	type progress = func(phase string, done, total uint64)
 	settings := erasure.Config{Every: c.EraseEvery, Now: now, Logger: n.log}
-	settings.StartInFormat2 = c.StoreFormat == 2 || c.StoreFormat == 0 && !n.embedded()
 	settings.Steps = []erasure.Step{func(ctx context.Context, order engine.ID, tell progress) error {
 		if done, err := store.HasErased(order); done || err != nil {
 			return err
@@ -52,7 +51,7 @@ func (m *membership) erasureMembers() (list []erasure.Member) {
 		return nil
 	}
 	for _, o := range m.Members() {
-		list = append(list, erasure.Member{ID: o.Node, Name: o.Address, Reachable: o.Reachable(), Ready: o.Ready, Format: o.Format})
+		list = append(list, erasure.Member{ID: o.Node, Name: o.Address, Reachable: o.Reachable(), Ready: o.Ready})
 	}
 	return list
 }

@@ -124,7 +124,7 @@ func (c *caller) outliveRoot(room, body string) {
 // TestRetention sets a retention in the page, and follows the messages out of an open page and a closed one.
 func TestRetention(t *testing.T) {
 	t.Parallel()
-	ada, n, a, _, room := cafe(t, "--store-format", "1")
+	ada, n, a, _, room := cafe(t)
 	var held struct{ ID string }
 	a.call("POST", "/rooms", map[string]string{"name": "legal"}, &held)
 	say(a, held.ID, "evidence")
@@ -158,7 +158,7 @@ func TestRetention(t *testing.T) {
 	})
 	ada.pickOption("keep_s", "1")
 	ada.Click("Save")
-	ada.Until("see what would go", `%s.querySelectorAll("dd")[1].textContent === "2" && /Older versions/.test(%[1]s.textContent) && /on hold/.test(%[1]s.textContent)`, preview)
+	ada.Until("see what would go", `%s.querySelectorAll("dd")[1].textContent === "2" && /on hold/.test(%[1]s.textContent)`, preview)
 	ada.inspect("retention-preview")
 	if got := a.history(room); len(got) != 2 {
 		t.Errorf("after the preview the room has %v: want both messages", got)

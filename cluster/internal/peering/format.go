@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Formats is what a node reports about store formats. Versions that report nothing have format 1.
+// Formats is what a node reports about store formats. Nodes link only if each supports the other's.
 type Formats struct {
 	Current int `cbor:"1,keyasint,omitempty"` // of its store
 	Newest  int `cbor:"2,keyasint,omitempty"` // that its program supports

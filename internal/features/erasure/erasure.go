@@ -19,8 +19,27 @@
 //   - Only a node that is in contact with more than half of the members expires messages. Others may
 //     have missed a hold.
 //   - An erasure or an expiry that does not finish becomes a problem, whatever the cause (late.go).
-//   - A store with accounts changes to format 2 only after an administrator has confirmed it, and only if
-//     every member is reachable and supports it. A new one may start in it: see format.go.
+//   - The switch to store format 2 lets no message expire, and gives owners no new right.
+//
+// # The switch to store format 2
+//
+// The switch (format.go) is two events of one node in one batch: the record that keeps retention off, and
+// then the event that changes the format. A new installation gets them with its first account. A single
+// node writes them at its start. In a cluster any node writes them, once all members are reachable and it
+// has caught up. A reachable member supports the format, because the cluster refuses others. The switch
+// rewrites nothing.
+//
+//   - A crash leaves both events or neither. A peer may receive only the record, and then switches itself.
+//   - On a full disk the node serves in format 1, and tries again.
+//   - A member that is down delays the switch until it returns or is forgotten. It may run a release that
+//     takes format 2 for enabled retention, or be the only one to know that retention is enabled.
+//   - Two nodes may both switch, which has the same result. If an administrator enables retention at that
+//     moment, the record may win. A retention that they have set applies all the same.
+//   - A store without accounts does not switch, because it must stay empty to join a cluster or to receive
+//     a restore. A restored backup or an imported export switches like any other store.
+//   - A node that catches up may learn the format from a third node's log before it has the record. So it
+//     catches up before it expires messages, or accepts an owner's retention.
+//   - v0.7.0 reads both events in the same way, as a member and after a downgrade.
 //
 // # Rejected alternatives
 //
@@ -42,7 +61,7 @@ var conflict = []engine.Code{engine.CodeConflict}
 // Feature is the feature. Its commands are in cli/admin, because they make several requests.
 var Feature = feature.Feature{
 	Name: "erasure", Summary: "erasure of deleted content, retention and holds", CatchUp: true, Start: feature.With(startService),
-	Records: lifecycle.List(reports, orders, policies, policyIndex, timelines, Holds, formatOnly),
+	Records: lifecycle.List(reports, orders, policies, policyIndex, timelines, Holds, retentionOff),
 	Operations: []feature.Operation{{
 		ID: "adminGetErasure", Access: feature.Admin, Summary: "How far each node has erased deleted content",
 		Method: "GET", Path: "/admin/erasure", Handler: feature.Handle(getErasure),
@@ -56,7 +75,7 @@ var Feature = feature.Feature{
 		ID: "adminSetRetention", Access: feature.Admin, Summary: "Set how long the server keeps messages. A shorter time needs confirm; without it the response is a preview",
 		Method: "PUT", Path: "/admin/retention", Example: `{"keep_s":0}`, Errors: conflict, Handler: feature.Handle(setRetention),
 	}, {
-		ID: "adminEnableRetention", Access: feature.Admin, Summary: "Enable retention and change to store format 2, which older versions cannot open. Without confirm the response is a preview",
+		ID: "adminEnableRetention", Access: feature.Admin, Summary: "Enable retention, so that owners can set that of their rooms, and the messages of deleted rooms expire. Without confirm the response is a preview",
 		Method: "POST", Path: "/admin/retention/enable", Example: `{}`, Errors: conflict, Handler: feature.Handle(enableRetention),
 	}, {
 		ID: "getRoomRetention", Access: feature.RoomRead, Summary: "How long a room keeps messages",

@@ -94,6 +94,9 @@ func (s *Service) expire(ctx context.Context) error {
 	if len(due) > 0 && !s.engine.CatchUpWithMajority(ctx) {
 		return errNotReady
 	}
+	if !s.enabled() {
+		return nil // the record that keeps retention off has just arrived
+	}
 	for _, room := range due {
 		if failed := s.expireRoom(ctx, room); errors.Is(failed, engine.ErrUnavailable) || ctx.Err() != nil {
 			return failed

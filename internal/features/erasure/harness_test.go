@@ -36,10 +36,14 @@ func simulate(t *testing.T, every time.Duration, test func(*testing.T, *node)) {
 		n := &node{t: t, every: every}
 		n.Node = enginetest.New(t, "", storage.Options{Now: n.now})
 		n.start()
-		n.admin, n.ann = n.AddAdmin("admin"), n.AddUser("ann")
-		n.room = n.AddRoom("lobby", n.ann)
+		n.furnish()
 		test(t, n)
 	})
+}
+
+func (n *node) furnish() {
+	n.admin, n.ann = n.AddAdmin("admin"), n.AddUser("ann")
+	n.room = n.AddRoom("lobby", n.ann)
 }
 
 func (n *node) must(err error) {
@@ -65,7 +69,7 @@ func (n *node) start() {
 	store := n.Start(engine.Config{Peers: n.cluster, Now: n.now}).Storage
 	n.service = Start(n.Engine, Config{Every: n.every, Now: n.now,
 		Members: func() (all []Member) {
-			n.locked(func() { all = append([]Member{{store.Origin().String(), "self", true, true, 2}}, n.peers...) })
+			n.locked(func() { all = append([]Member{{store.Origin().String(), "self", true, true}}, n.peers...) })
 			return all
 		},
 		Steps: []Step{func(ctx context.Context, order engine.ID, _ func(string, uint64, uint64)) error {
@@ -159,6 +163,5 @@ func (n *node) setPeers(peers ...Member) { n.locked(func() { n.peers = peers }) 
 // Peers. "z" sorts after every real ID, and "!" before.
 var (
 	awayPeer = Member{ID: "z1", Name: "away.example"}
-	oldPeer  = Member{"z2", "old.example", true, true, 1}
-	leader   = Member{"!3", "first.example", true, true, 2}
+	leader   = Member{"!3", "first.example", true, true}
 )

@@ -125,7 +125,7 @@ func TestLateEventErasesAgain(t *testing.T) {
 
 func TestStatusOfMembers(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
-		n.setPeers(awayPeer, oldPeer, leader)
+		n.setPeers(awayPeer, leader)
 		_, err := n.Update(t.Context(), func(u *engine.Update) error {
 			earlier := progress{Order: engine.MakeID(1, 1), State: StateDone}
 			return errors.Join(reports.Set(u, server, "gone", earlier), reports.Set(u, server, awayPeer.ID, earlier), reports.Set(u, server, leader.ID, earlier))
@@ -137,7 +137,7 @@ func TestStatusOfMembers(t *testing.T) {
 		for _, m := range n.status().Nodes {
 			states = append(states, m.State)
 		}
-		if want := []string{StateDone, StateAway, StateUnsupported, StateWaiting}; !slices.Equal(states, want) {
+		if want := []string{StateDone, StateAway, StateWaiting}; !slices.Equal(states, want) {
 			t.Errorf("states are %v, want %v", states, want)
 		}
 		if left, err := reports.List(n.Storage, server); err != nil || len(left) != 3 {

@@ -16,9 +16,9 @@ import (
 type Retention struct {
 	Keep    int64 `json:"keep_s" schema:"minimum=0"` // 0: forever
 	Enabled bool  `json:"enabled"`                   // an administrator has enabled retention
-	// StoreFormat is 1 or 2. Older nodes leave it out: they have 2 exactly if retention is enabled.
+	// StoreFormat is 2, or 1 until the store has switched.
 	StoreFormat int `json:"store_format,omitempty"`
-	// BlockedBy lists the members that prevent the change to format 2: they are away or unsupported.
+	// BlockedBy lists the members for which the switch to format 2 waits. Retention cannot be enabled until then.
 	BlockedBy []ErasureNode `json:"blocked_by"`
 	// Paused says why this node would expire nothing at present.
 	Paused string `json:"paused,omitempty"`
@@ -73,7 +73,7 @@ func getRetention(_ context.Context, c *feature.Call, _ feature.None) (Retention
 	r.Rooms = slices.AppendSeq(r.Rooms, maps.Values(rooms))
 	slices.SortFunc(r.Rooms, func(a, b RetentionRoom) int { return a.Room.Compare(b.Room) })
 	if r.Delay = int64(delay / time.Second); inUse && !r.Enabled {
-		r.Paused = "the store has format 1: run klatch admin retention enable"
+		r.Paused = "retention is not enabled: run klatch admin retention enable"
 	} else if inUse {
 		r.Paused = s.obstacle()
 	}

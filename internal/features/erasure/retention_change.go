@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -27,11 +26,10 @@ type RoomRetentionChange struct {
 	DryRun  bool   `json:"dry_run,omitempty"` // change nothing, also if no confirmation is needed
 }
 
-// RetentionEnabling enables retention and store format 2, without setting a retention.
+// RetentionEnabling enables retention, without setting a retention.
 type RetentionEnabling struct {
-	FormatOnly bool `json:"format_only,omitempty"` // change only the store's format
-	Confirm    bool `json:"confirm,omitempty"`
-	DryRun     bool `json:"dry_run,omitempty"` // change nothing, also with confirm
+	Confirm bool `json:"confirm,omitempty"`
+	DryRun  bool `json:"dry_run,omitempty"` // change nothing, also with confirm
 }
 
 // RetentionResult is what a change removes, or would remove.
@@ -44,9 +42,7 @@ type RetentionResult struct {
 	Before    engine.Time `json:"before,omitzero"`          // messages before this time go; absent unless the change shortens
 	// HeldRooms counts further rooms whose old messages go when their hold is lifted. Only for administrators.
 	HeldRooms int `json:"held_rooms,omitempty" schema:"minimum=1"`
-	// UpgradesStore is true for a change to store format 2, which older versions cannot open.
-	UpgradesStore bool `json:"upgrades_store"`
-	// Enables is true if the only change is to enable retention, because the store has format 2 already.
+	// Enables is true if the only change is to enable retention.
 	Enables bool `json:"enables,omitempty"`
 }
 
@@ -75,6 +71,9 @@ func setRoomRetention(ctx context.Context, c *feature.Call, in RoomRetentionChan
 	admin, err := authorize(c, engine.RightPromote)
 	if err != nil {
 		return RetentionResult{}, err
+	}
+	if !admin {
+		c.Engine.CatchUp(ctx) // this node may lack the record that keeps retention off
 	}
 	return change{c, in.Keep, admin, in.Confirm, in.DryRun}.run(ctx)
 }
@@ -142,7 +141,7 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 		return r, err
 	}
 	enables := p.inForce.Keep != 0 && !s.enabled()
-	if r.UpgradesStore = enables && !s.hasFormat(); enables {
+	if enables {
 		if !c.admin {
 			return r, &engine.Error{Code: engine.CodeForbidden, Message: "retention is not enabled on this server: ask an administrator to enable it"}
 		}
@@ -233,64 +232,25 @@ func (c change) count(ctx context.Context, s *Service, p plan, r *RetentionResul
 
 func enableRetention(ctx context.Context, c *feature.Call, in RetentionEnabling) (r RetentionResult, err error) {
 	s := serviceOf(c.Engine)
-	if s.enabled() || in.FormatOnly && s.hasFormat() {
+	if s.enabled() {
 		return RetentionResult{Applied: !in.DryRun}, unchanged(ctx, c)
 	}
 	if err := s.checkMembers(); err != nil {
 		return r, err
 	}
-	if r.UpgradesStore, r.Enables = !s.hasFormat(), s.hasFormat(); !in.Confirm || in.DryRun {
+	r.Enables = true
+	if !in.Confirm || in.DryRun {
 		return r, unchanged(ctx, c)
 	}
 	if s.store == nil {
 		return r, errNoService
 	}
-	if in.FormatOnly {
-		c.Receipt, err = c.Engine.Write(ctx, s.changeFormatOnly)
-	} else {
-		c.Receipt, err = s.enable(ctx)
-	}
+	c.Receipt, err = s.enable(ctx)
 	r.Applied = err == nil
 	return r, err
 }
 
 var errNoService = &engine.Error{Code: engine.CodeConflict, Message: "this program does not run klatch's retention: use klatch serve or klatch.Open"}
-
-// blockers returns the members that prevent the change to format 2.
-func (s *Service) blockers() []ErasureNode {
-	list := []ErasureNode{}
-	if s.hasFormat() {
-		return list
-	}
-	for _, m := range s.members() {
-		if state := absence(m); state != "" {
-			list = append(list, ErasureNode{ID: m.ID, Name: m.Name, State: state})
-		}
-	}
-	return list
-}
-
-// checkMembers returns why the store cannot change to format 2 now, or nil.
-func (s *Service) checkMembers() error {
-	if s.hasFormat() {
-		return nil
-	}
-	var reasons []string
-	for _, m := range s.blockers() {
-		if m.State == StateAway {
-			reasons = append(reasons, fmt.Sprintf("%s (%s) is not reachable: start it, or remove it with klatch cluster leave --node %[1]s", m.ID, m.Name))
-		} else {
-			reasons = append(reasons, fmt.Sprintf("%s (%s) runs an older version: upgrade it", m.ID, m.Name))
-		}
-	}
-	if obstacle := s.obstacle(); len(reasons) == 0 && obstacle != "" {
-		reasons = append(reasons, obstacle)
-	}
-	if len(reasons) == 0 {
-		return nil
-	}
-	return &engine.Error{Code: engine.CodeConflict, Message: "retention needs store format 2, which every member must support; " + strings.Join(reasons, "; ")}
-}
 
 // KeepText returns a retention in its largest whole unit, such as "90 days".
 func KeepText(seconds int64) string {

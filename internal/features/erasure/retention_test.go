@@ -38,7 +38,7 @@ func TestPreviewThenExpiry(t *testing.T) {
 		n.post(n.room)
 		before := n.Position()
 		r, err := n.keep(n.admin, ofServer, period, false)
-		want := RetentionResult{Messages: 150, Rooms: 1, HeldRooms: 1, Before: n.service.now() - millis(period), UpgradesStore: true}
+		want := RetentionResult{Messages: 150, Rooms: 1, HeldRooms: 1, Before: n.service.now() - millis(period)}
 		if n.sleep(time.Second); err != nil || r != want || !n.Position().Equal(before) {
 			t.Fatalf("the preview is %+v, %v; it wrote %d events", r, err, n.Position().Behind(before))
 		}
@@ -138,28 +138,6 @@ func TestOnlyOneNodeOfAMajorityExpires(t *testing.T) {
 		n.setPeers()
 		n.sleep(2 * expirerPoll)
 		n.want(n.room, 0, "alone")
-	})
-}
-
-func TestFormatNeedsEveryMember(t *testing.T) {
-	simulate(t, 0, func(t *testing.T, n *node) {
-		_, err := n.keep(n.ann, n.room, time.Hour, true)
-		wantCode(t, err, engine.CodeForbidden, "ask an administrator")
-		n.setPeers(awayPeer, oldPeer, leader)
-		_, err = n.keep(n.admin, n.room, time.Hour, true)
-		wantCode(t, err, engine.CodeConflict, "away.example", "cluster leave --node z1", "old.example", "upgrade it")
-		_, err = enableRetention(t.Context(), n.call(n.admin, ofServer), RetentionEnabling{Confirm: true})
-		wantCode(t, err, engine.CodeConflict, "away.example")
-		if r := n.retention(); r.Enabled || len(r.BlockedBy) != 2 || len(r.Rooms) != 0 {
-			t.Fatalf("%+v", r)
-		}
-		n.setPeers(leader)
-		for _, in := range []RetentionEnabling{{}, {Confirm: true, DryRun: true}, {Confirm: true}} {
-			r, err := enableRetention(t.Context(), n.call(n.admin, ofServer), in)
-			if applies := in.Confirm && !in.DryRun; err != nil || !r.UpgradesStore || r.Applied != applies || n.retention().Enabled != applies {
-				t.Errorf("%+v: %+v, %v", in, r, err)
-			}
-		}
 	})
 }
 

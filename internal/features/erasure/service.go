@@ -16,8 +16,6 @@ import (
 type Config struct {
 	// Every is the time between two orders. With zero there are only those of administrators.
 	Every time.Duration
-	// StartInFormat2 gives that store format to an installation whose first account this node creates.
-	StartInFormat2 bool
 	// Steps erase this node's data up to an order. They run in sequence, and again after an error.
 	Steps []Step
 	// Members lists the cluster, this node included; nil for a single node. It is empty until the node
@@ -36,11 +34,7 @@ type Member struct {
 	ID, Name  string
 	Reachable bool
 	Ready     bool
-	Format    int // the newest store format that it supports; zero if unknown
 }
-
-// expiryFormat is the store format that retention needs. Versions without it cannot erase either.
-const expiryFormat = 2
 
 // Service does the feature's background work on one node.
 type Service struct {
@@ -89,15 +83,14 @@ func Start(e *engine.Engine, c Config) *Service {
 	s := newService(e, c)
 	s.store = e.Store()
 	s.load()
-	if c.StartInFormat2 {
-		e.WithFirstAccount(s.startInFormat2)
-	}
-	loops := []func(context.Context){s.runEraser, s.runReporter, s.runExpirer, s.runClock}
+	e.WithFirstAccount(s.switchAtFirstAccount)
+	loops := []func(context.Context){s.runEraser, s.runReporter, s.runExpirer, s.runClock, s.runMigration}
 	if c.Every > 0 {
 		loops = append(loops, s.runScheduler)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
+	_ = s.migrate(ctx) // before a single node serves; runMigration repeats it, and logs a failure
 	engine.Slot[Service](e).Store(s)
 	for _, loop := range loops {
 		s.running.Go(func() { loop(ctx) })
@@ -156,7 +149,7 @@ func (s *Service) now() engine.Time { return engine.Time(s.Now().UnixMilli()) }
 
 func (s *Service) members() []Member {
 	if s.Members == nil {
-		return []Member{{ID: s.self, Name: "this node", Reachable: true, Ready: true, Format: expiryFormat}}
+		return []Member{{ID: s.self, Name: "this node", Reachable: true, Ready: true}}
 	}
 	return s.Members()
 }
@@ -192,6 +185,6 @@ func unavailable(reason string) error {
 // leads reports whether this node does the work that one node does for all. Two may believe so.
 func (s *Service) leads() bool {
 	return s.obstacle() == "" && !slices.ContainsFunc(s.members(), func(m Member) bool {
-		return m.ID < s.self && m.Reachable && m.Ready && m.Format >= expiryFormat
+		return m.ID < s.self && m.Reachable && m.Ready
 	})
 }

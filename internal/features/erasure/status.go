@@ -11,12 +11,11 @@ import (
 
 // The states of a node.
 const (
-	StateDone        = "done"
-	StateErasing     = "erasing"
-	StateWaiting     = "waiting"
-	StateAway        = "away"
-	StateUnsupported = "unsupported"
-	StateFailed      = "failed"
+	StateDone    = "done"
+	StateErasing = "erasing"
+	StateWaiting = "waiting"
+	StateAway    = "away"
+	StateFailed  = "failed"
 )
 
 // reports has the progress of each node, by its ID.
@@ -47,26 +46,15 @@ type Erasure struct {
 type ErasureNode struct {
 	ID   string `json:"id"`
 	Name string `json:"name"` // its address
-	// State is waiting until the node starts, and also before the first order. A node that is away or
-	// unsupported erases when it is back or upgraded. One that has failed tries again.
-	State string `json:"state" schema:"enum=done|erasing|waiting|away|unsupported|failed"`
+	// State is waiting until the node starts, and also before the first order. A node that is away
+	// erases when it is back. One that has failed tries again.
+	State string `json:"state" schema:"enum=done|erasing|waiting|away|failed"`
 	// Phase is log, search, waiting (for a backup or export), tables, files or stream.
 	Phase      string      `json:"phase,omitempty"`
 	Done       uint64      `json:"done,omitempty"` // of the phase
 	Total      uint64      `json:"total,omitempty"`
 	FinishedAt engine.Time `json:"finished_at,omitzero"` // its last erasure, which may be that of an earlier order
 	Error      string      `json:"error,omitempty"`
-}
-
-// absence returns why a member cannot take part now, or "".
-func absence(m Member) string {
-	switch {
-	case !m.Reachable:
-		return StateAway
-	case m.Format < expiryFormat:
-		return StateUnsupported
-	}
-	return ""
 }
 
 func getErasure(_ context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
@@ -110,13 +98,17 @@ func (s *Service) status() (e Erasure, err error) {
 		if m.ID == s.self && s.store != nil {
 			p = s.current() // the record lags, and cannot be written while the disk is full
 		}
-		n := ErasureNode{ID: m.ID, Name: m.Name, State: cmp.Or(absence(m), StateWaiting), FinishedAt: p.Finished}
+		idle := StateWaiting
+		if !m.Reachable {
+			idle = StateAway
+		}
+		n := ErasureNode{ID: m.ID, Name: m.Name, State: idle, FinishedAt: p.Finished}
 		current := !last.ID.IsZero() && p.Order.Compare(last.ID) >= 0
 		if n.State == StateWaiting && (current || p.State == StateErasing) || n.State == StateAway && current && p.State == StateDone {
 			n.State, n.Phase, n.Done, n.Total, n.Error = p.State, p.Phase, p.Done, p.Total, p.Error
 		}
 		if unordered != "" && (n.State == StateDone || n.State == StateWaiting && n.Error == "") {
-			n.State = cmp.Or(absence(m), StateWaiting)
+			n.State = idle
 			n.Error = unordered
 		}
 		e.Nodes = append(e.Nodes, n)

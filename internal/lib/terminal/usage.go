@@ -35,8 +35,7 @@ func commandPath(c *cli.Context) string {
 // WrongFlag rewrites an error of the flag parser, with the flag as our help spells it.
 func WrongFlag(c *cli.Context, err error, _ bool) error {
 	text := err.Error()
-	if name, ok := strings.CutPrefix(text, "flag provided but not defined: -"); ok {
-		name = strings.TrimLeft(name, "-")
+	if name := UnknownFlag(err); name != "" {
 		return UsageErrorf(c, "unknown flag --%s%s", name, DidYouMean(name, flagNames(c)))
 	}
 	if name, ok := strings.CutPrefix(text, "flag needs an argument: -"); ok {
@@ -47,6 +46,15 @@ func WrongFlag(c *cli.Context, err error, _ bool) error {
 		return UsageErrorf(c, "--%s: %s", name, wrong)
 	}
 	return UsageErrorf(c, "%w", err)
+}
+
+// UnknownFlag returns the name of the flag if err says that the flag parser does not know it, or else "".
+func UnknownFlag(err error) string {
+	name, ok := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
+	if !ok {
+		return ""
+	}
+	return strings.TrimLeft(name, "-")
 }
 
 func flagNames(c *cli.Context) []string {

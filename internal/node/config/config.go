@@ -82,8 +82,6 @@ type Config struct {
 
 	EraseEvery time.Duration // zero: only on command
 
-	StoreFormat int // of a new installation; zero means 2, or 1 in an embedded node
-
 	NotifyDelay time.Duration
 	PushAllow   []netip.Prefix // networks that push endpoints may have besides public ones
 	PushContact string         // a mailto: or https: URL; empty: derived from PublicURL

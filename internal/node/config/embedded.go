@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,7 +21,7 @@ var listenerSettings = []string{"addr", "tls-cert", "tls-key", "acme-domain", "a
 func LoadEmbedded(settings map[string]string) (Config, Texts, error) {
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		if name != "config" && findSetting(name) == nil {
-			return Config{}, nil, fmt.Errorf("%q is not a setting%s", name, terminal.DidYouMean(name, SettingNames()))
+			return Config{}, nil, fmt.Errorf("%q is not a setting%s", name, cmp.Or(Removed(name), terminal.DidYouMean(name, SettingNames())))
 		}
 	}
 	given := func(name string) (string, bool) { return settings[name], settings[name] != "" }

@@ -43,6 +43,11 @@ func suggestVariable(name string, names []string) string {
 	if name == EnvName("port") {
 		return ": set " + EnvName("addr") + " to HOST:PORT"
 	}
+	for removed := range removedSettings {
+		if name == EnvName(removed) {
+			return Removed(removed)
+		}
+	}
 	typo := terminal.DidYouMean(name, names)
 	if typo != "" {
 		return typo

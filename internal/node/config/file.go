@@ -92,6 +92,9 @@ func fileSettings(name string, root *yaml.Node) (map[string]found, error) {
 
 // suggestKey returns the end of a sentence about an unknown key.
 func suggestKey(key string) string {
+	if remedy := Removed(key); remedy != "" {
+		return remedy
+	}
 	s := findSetting(strings.TrimSuffix(key, "-file"))
 	if s != nil && s.fileEnv() != "" {
 		return ": name the file in the environment variable " + s.fileEnv()

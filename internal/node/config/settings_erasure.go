@@ -11,11 +11,3 @@ func setEraseEvery(c *Config, text string) (err error) {
 	}
 	return nil
 }
-
-func setStoreFormat(c *Config, text string) error {
-	var ok bool
-	if c.StoreFormat, ok = map[string]int{"": 0, "1": 1, "2": 2}[text]; !ok {
-		return fmt.Errorf("%q is not a valid store format: write 1 or 2", text)
-	}
-	return nil
-}

@@ -835,7 +835,6 @@ export const words: Words = {
   expiringMessages: "Jetzt zu löschende Nachrichten",
   expiringFiles: "Größe ihrer Dateien",
   heldExpiring: (n) => `Räume mit Löschsperre, deren alte Nachrichten nach der Aufhebung gelöscht werden: ${n}`,
-  upgradesStore: "Dabei wird auch die Datenbank auf allen Knoten aktualisiert. Ältere Versionen von klatch können sie danach nicht mehr öffnen. Erstelle vorher ein Backup.",
   shortenConfirm: "Speichern und löschen",
   rootExpired: "Die erste Nachricht dieses Threads ist abgelaufen.",
   yourData: "Deine Daten",

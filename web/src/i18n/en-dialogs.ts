@@ -408,7 +408,6 @@ export const enDialogs = {
   expiringMessages: "Messages to delete now",
   expiringFiles: "Size of their files",
   heldExpiring: (n: string) => `Rooms on hold, which lose their old messages when the hold is lifted: ${n}`,
-  upgradesStore: "This also upgrades the database on every node. Older versions of klatch can’t open it afterwards, so make a backup first.",
   shortenConfirm: "Save and delete",
   yourData: "Your data",
   yourDataText: "Get your profile, messages and files as a zip archive.",

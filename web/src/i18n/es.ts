@@ -835,7 +835,6 @@ export const words: Words = {
   expiringMessages: "Mensajes que se eliminarán ahora",
   expiringFiles: "Tamaño de sus archivos",
   heldExpiring: (n) => `Salas bajo conservación obligatoria, que perderán sus mensajes antiguos al levantarla: ${n}`,
-  upgradesStore: "También se actualizará la base de datos en todos los nodos. Las versiones anteriores de klatch ya no podrán abrirla, así que haz antes una copia de seguridad.",
   shortenConfirm: "Guardar y eliminar",
   rootExpired: "El primer mensaje de este hilo ha caducado.",
   yourData: "Tus datos",

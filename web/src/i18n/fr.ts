@@ -835,7 +835,6 @@ export const words: Words = {
   expiringMessages: "Messages à supprimer maintenant",
   expiringFiles: "Taille de leurs fichiers",
   heldExpiring: (n) => `Salons sous gel, qui perdront leurs anciens messages à la levée du gel\u00a0: ${n}`,
-  upgradesStore: "La base de données sera aussi mise à niveau sur tous les nœuds. Les anciennes versions de klatch ne pourront plus l’ouvrir\u00a0: faites d’abord une sauvegarde.",
   shortenConfirm: "Enregistrer et supprimer",
   rootExpired: "Le premier message de ce fil a expiré.",
   yourData: "Vos données",

@@ -1069,8 +1069,8 @@ export interface ErasureNode {
   id: string;
   /** Its address */
   name: string;
-  /** Waiting until the node starts, and also before the first order. A node that is away or unsupported erases when it is back or upgraded. One that has failed tries again */
-  state: "done" | "erasing" | "waiting" | "away" | "unsupported" | "failed";
+  /** Waiting until the node starts, and also before the first order. A node that is away erases when it is back. One that has failed tries again */
+  state: "done" | "erasing" | "waiting" | "away" | "failed";
   /** Of the phase */
   done?: number;
   error?: string;
@@ -2687,7 +2687,7 @@ export interface Retention {
   keep_s: number;
   /** An administrator has enabled retention */
   enabled: boolean;
-  /** Lists the members that prevent the change to format 2: they are away or unsupported */
+  /** Lists the members for which the switch to format 2 waits. Retention cannot be enabled until then */
   blocked_by: ErasureNode[];
   /** How much later messages expire, at most, because no node was running or a clock has jumped. Confirming a retention again ends its delay */
   delay_s: number;
@@ -2695,7 +2695,7 @@ export interface Retention {
   rooms: RetentionRoom[];
   /** Says why this node would expire nothing at present */
   paused?: string;
-  /** 1 or 2. Older nodes leave it out: they have 2 exactly if retention is enabled */
+  /** 2, or 1 until the store has switched */
   store_format?: number;
 }
 
@@ -2708,13 +2708,11 @@ export interface RetentionChange {
   dry_run?: boolean;
 }
 
-/** Enables retention and store format 2, without setting a retention */
+/** Enables retention, without setting a retention */
 export interface RetentionEnabling {
   confirm?: boolean;
   /** Change nothing, also with confirm */
   dry_run?: boolean;
-  /** Change only the store's format */
-  format_only?: boolean;
 }
 
 /** What a change removes, or would remove */
@@ -2726,11 +2724,9 @@ export interface RetentionResult {
   file_bytes: number;
   /** That have such messages */
   rooms: number;
-  /** True for a change to store format 2, which older versions cannot open */
-  upgrades_store: boolean;
   /** Messages before this time go; absent unless the change shortens */
   before?: string;
-  /** True if the only change is to enable retention, because the store has format 2 already */
+  /** True if the only change is to enable retention */
   enables?: boolean;
   /** Counts further rooms whose old messages go when their hold is lifted. Only for administrators */
   held_rooms?: number;

@@ -130,7 +130,6 @@ function Preview({ result: r, keep, ofServer, cancel, confirm }: PreviewProps) {
         ))}
       </dl>
       {r.held_rooms && <p>{words.heldExpiring(count(r.held_rooms))}</p>}
-      {r.upgrades_store && <p>{words.upgradesStore}</p>}
       <p class="form-error" role="alert">
         {error.value}
       </p>

@@ -337,8 +337,8 @@ export const words: AdminWords = {
   nextErasure: (when) => `التالي عند الحاجة: ${when}`,
   erasedAt: (when) => `آخر اكتمال: ${when}`,
   notErasedYet: "لم يكتمل أي محو بعد",
-  erasureStates: { done: "اكتمل", erasing: "جارٍ المحو", waiting: "في الانتظار", away: "غير متاحة", unsupported: "تحتاج إلى ترقية", failed: "فشل" },
-  erasureHints: { away: "ستمحو عند عودتها", unsupported: "ستمحو بعد الترقية", failed: "ستحاول مجددًا" },
+  erasureStates: { done: "اكتمل", erasing: "جارٍ المحو", waiting: "في الانتظار", away: "غير متاحة", failed: "فشل" },
+  erasureHints: { away: "ستمحو عند عودتها", failed: "ستحاول مجددًا" },
   erasurePhases: { log: "الرسائل والحسابات", search: "فهرس البحث", waiting: "في انتظار نسخ احتياطي أو تصدير", tables: "ملفات قاعدة البيانات", files: "الملفات المرفوعة", stream: "تدفق NATS" },
 
   auditText: "إجراءات المسؤولين والمشرفين، الأحدث أولًا.",

@@ -337,8 +337,8 @@ export const words: AdminWords = {
   nextErasure: (when) => `Nächster Lauf, falls nötig: ${when}`,
   erasedAt: (when) => `Zuletzt abgeschlossen: ${when}`,
   notErasedYet: "Noch kein Lauf abgeschlossen",
-  erasureStates: { done: "Fertig", erasing: "Läuft", waiting: "Wartet", away: "Nicht erreichbar", unsupported: "Update nötig", failed: "Fehlgeschlagen" },
-  erasureHints: { away: "Löscht, sobald er zurück ist", unsupported: "Löscht nach dem Update", failed: "Versucht es erneut" },
+  erasureStates: { done: "Fertig", erasing: "Läuft", waiting: "Wartet", away: "Nicht erreichbar", failed: "Fehlgeschlagen" },
+  erasureHints: { away: "Löscht, sobald er zurück ist", failed: "Versucht es erneut" },
   erasurePhases: { log: "Nachrichten und Konten", search: "Suchindex", waiting: "Wartet auf ein Backup oder einen Export", tables: "Datenbankdateien", files: "Hochgeladene Dateien", stream: "NATS-Stream" },
 
   auditText: "Was Administratoren und Moderatoren getan haben, das Neueste zuerst.",

@@ -335,8 +335,8 @@ export const en = {
   nextErasure: (when: string) => `Next, if needed: ${when}`,
   erasedAt: (when: string) => `Last finished ${when}`,
   notErasedYet: "No erasure finished yet",
-  erasureStates: { done: "Done", erasing: "Erasing", waiting: "Waiting", away: "Unavailable", unsupported: "Needs an upgrade", failed: "Failed" },
-  erasureHints: { away: "Erases when it’s back", unsupported: "Erases after the upgrade", failed: "Will try again" },
+  erasureStates: { done: "Done", erasing: "Erasing", waiting: "Waiting", away: "Unavailable", failed: "Failed" },
+  erasureHints: { away: "Erases when it’s back", failed: "Will try again" },
   erasurePhases: { log: "Messages and accounts", search: "Search index", waiting: "Waiting for a backup or export", tables: "Database files", files: "Uploaded files", stream: "NATS stream" },
 
   auditText: "What administrators and moderators have done, newest first.",

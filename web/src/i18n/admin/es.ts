@@ -337,8 +337,8 @@ export const words: AdminWords = {
   nextErasure: (when) => `Próximo, si hace falta: ${when}`,
   erasedAt: (when) => `Última finalización: ${when}`,
   notErasedYet: "Aún no ha terminado ningún borrado",
-  erasureStates: { done: "Terminado", erasing: "Borrando", waiting: "En espera", away: "No disponible", unsupported: "Debe actualizarse", failed: "Error" },
-  erasureHints: { away: "Borrará cuando vuelva", unsupported: "Borrará tras actualizarse", failed: "Volverá a intentarlo" },
+  erasureStates: { done: "Terminado", erasing: "Borrando", waiting: "En espera", away: "No disponible", failed: "Error" },
+  erasureHints: { away: "Borrará cuando vuelva", failed: "Volverá a intentarlo" },
   erasurePhases: { log: "Mensajes y cuentas", search: "Índice de búsqueda", waiting: "Esperando a una copia o exportación", tables: "Archivos de la base de datos", files: "Archivos subidos", stream: "Flujo de NATS" },
 
   auditText: "Acciones de administradores y moderadores, las más recientes primero.",

@@ -337,8 +337,8 @@ export const words: AdminWords = {
   nextErasure: (when) => `Prochain, si nécessaire\u00a0: ${when}`,
   erasedAt: (when) => `Dernier achèvement\u00a0: ${when}`,
   notErasedYet: "Aucun effacement terminé",
-  erasureStates: { done: "Terminé", erasing: "En cours", waiting: "En attente", away: "Indisponible", unsupported: "Mise à jour requise", failed: "Échec" },
-  erasureHints: { away: "Effacera à son retour", unsupported: "Effacera après la mise à jour", failed: "Va réessayer" },
+  erasureStates: { done: "Terminé", erasing: "En cours", waiting: "En attente", away: "Indisponible", failed: "Échec" },
+  erasureHints: { away: "Effacera à son retour", failed: "Va réessayer" },
   erasurePhases: { log: "Messages et comptes", search: "Index de recherche", waiting: "En attente d’une sauvegarde ou d’un export", tables: "Fichiers de la base de données", files: "Fichiers envoyés", stream: "Flux NATS" },
 
   auditText: "Les actions des administrateurs et des modérateurs, les plus récentes d’abord.",

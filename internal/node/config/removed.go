@@ -1,0 +1,16 @@
+package config
+
+// removedSettings says why each of these names is no longer a setting. Configuration files of earlier
+// releases may have them, and so may backups.
+var removedSettings = map[string]string{
+	"store-format": "the store switches to format 2 by itself",
+}
+
+// Removed returns the end of a sentence about a setting that no longer exists, or "" for any other name.
+func Removed(name string) string {
+	reason, ok := removedSettings[name]
+	if !ok {
+		return ""
+	}
+	return " any more, because " + reason + ": remove it"
+}
