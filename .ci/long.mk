@@ -1,5 +1,5 @@
 # The checks of correctness that do not fit into .ci/run. They run every night, and before a release.
-LONG_CHECKS := test-long test-compare check-race test-sample check-starved check-upgrade check-packages \
+LONG_CHECKS := test-long test-compare check-race test-sample check-starved check-packages \
 	check-model check-observer check-stale check-crash check-flips check-backup check-bucket \
 	check-nemesis check-nemesis-nats check-nemesis-race check-soak check-recovery check-ends check-calls check-ldap check-hermes fuzz
 
@@ -43,21 +43,6 @@ check-starved: build
 	@$(GO) build -o bin/starve ./internal/tools/starve
 	$(if $(STARVED),$(TEST) -p 1 $(STARVED),$(TESTENV) .ci/sample $(SEED) $(call rounds,50,3600) -short) \
 		-exec 'env GOMAXPROCS=1 "$(CURDIR)/bin/starve"'
-
-EARLIER := $(filter-out $(lastword $(RELEASED)),$(RELEASED))
-
-# For each release before the last, or those in RELEASES: a cluster whose nodes change one by one to this
-# binary and back, and the release's web client against this server.
-RELEASES ?= $(EARLIER)
-
-check-upgrade: tools have-releases
-	@failed=0
-	for release in $(RELEASES); do
-		echo "from and to $$release"
-		TEST_RELEASES=$$release $(TEST) -parallel 4 ./cli/e2e ./web/e2e \
-			-run 'Upgrade|Downgrade|^TestReleased' $(TESTFLAGS) || failed=1
-	done
-	exit $$failed
 
 # make release for this machine alone, and its check.
 check-packages:

@@ -3,7 +3,6 @@ package e2e_test
 import (
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -115,9 +114,6 @@ func (n *groupNode) backUpTea() client.REST {
 // TestBackupBucketUpgrade: this version restores and continues the backup of a release, and the other way round.
 func TestBackupBucketUpgrade(t *testing.T) {
 	t.Parallel()
-	if help, _ := exec.Command(oldBinary(t), "serve", "--help").Output(); !strings.Contains(string(help), "--backup-bucket") {
-		t.Skip("needs a release with the continuous backup")
-	}
 	bucket, _ := faultyBucket(t)
 	n := backedUpNode(t, bucket)
 	n.binary = oldBinary(t)

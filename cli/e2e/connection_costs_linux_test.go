@@ -38,7 +38,7 @@ func TestConnectionCosts(t *testing.T) {
 	if *connectionRounds == 0 {
 		t.Skip("a measurement: set -connections.rounds")
 	}
-	binaries := []string{buildKlatch(t), released.Selected(t)[0].Binary(t)}
+	binaries := []string{buildKlatch(t), released.Last(t).Binary(t)}
 	for i, binary := range binaries { // how a file came into the page cache decides how much of it a process maps
 		content, err := os.ReadFile(binary)
 		mustSucceed(t, err)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
@@ -99,11 +98,7 @@ func consumerAndAdminCommands(t *testing.T, server, today string) {
 	n.start()
 	postOn(t, n, "backlog")
 	admin(server, "export", in("export.jsonl"))
-	if help, _, err := (&groupNode{binary: server, data: n.data}).klatch("admin", "restore", "--help"); err != nil {
-		t.Fatal(err)
-	} else if server == today || strings.Contains(help, "--room") { // cbf9f0a restores no single room
-		admin(server, "restore", in("first"), "--room", "hall", "--as", "copy")
-	}
+	admin(server, "restore", in("first"), "--room", "hall", "--as", "copy")
 	n.stop()
 	admin(today, "backup", in("backup"))
 	admin(today, "restore", in("backup"), "--data", in("restored"))

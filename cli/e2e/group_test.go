@@ -82,7 +82,7 @@ func (g *group) add(args ...string) *groupNode {
 	t := g.t
 	n := &groupNode{t: t, binary: g.binary, data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: freeAddress(t), cluster: freeAddress(t)}
 	n.args = append([]string{"--rate-limit", "off", "--memory", "32MiB", "--cluster-addr", n.cluster}, args...)
-	n.environ = append(formatEnviron(t), "KLATCH_AUTH_JWT_SECRET="+groupSecret)
+	n.environ = []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}
 	if len(g.nodes) > 0 {
 		n.args = append(n.args, "--join", g.nodes[0].cluster)
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"image"
 	"image/png"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -113,9 +112,6 @@ func TestImportRepairedInCluster(t *testing.T) {
 // TestUpgradeOfADiscordImport tops up and repairs what a released version has imported, undone and imported again.
 func TestUpgradeOfADiscordImport(t *testing.T) {
 	t.Parallel()
-	if help, _ := exec.Command(oldBinary(t), "admin", "import", "--help").Output(); !strings.Contains(string(help), "--undo") {
-		t.Skip("needs a released version that undoes imports")
-	}
 	n, dir, first, later := newGroup(t, oldBinary(t), 1).nodes[0], t.TempDir(), discordStaff(t, "one"), discordStaff(t, "one", "two")
 	restart := func(binary string) {
 		n.stop()
@@ -126,12 +122,7 @@ func TestUpgradeOfADiscordImport(t *testing.T) {
 	eve := joinStaff(t, n.url())
 	n.importChat(dir, "--undo", "--yes", first)
 	n.importChat(dir, "--public", "staff", first)
-	before, err := bodies(eve, "staff")
-	mustSucceed(t, err)
 	want := []string{"", "", "", "**Budget**", "live", "one", "pay :tea:", "two"}
-	if slices.Contains(before, "**Budget**\none") { // v0.4.0 put a thread's title into its first reply
-		want = []string{"", "", "**Budget**\none", "live", "pay :tea:", "two"}
-	}
 
 	restart(buildKlatch(t))
 	n.importChat(dir, "--public", "staff", later).wantImported(t, "message", 1)

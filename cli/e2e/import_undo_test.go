@@ -2,7 +2,6 @@ package e2e_test
 
 import (
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -76,9 +75,6 @@ func TestImportUndoneOnNATS(t *testing.T) {
 // TestUpgradeOfAnImport repeats and undoes the import of a released version, which must then accept the store.
 func TestUpgradeOfAnImport(t *testing.T) {
 	t.Parallel()
-	if help, _ := exec.Command(oldBinary(t), "admin", "import", "--help").Output(); !strings.Contains(string(help), "Slack") {
-		t.Skip("needs a released version that imports")
-	}
 	export := slackTree(
 		slackSays(1, "U1", "__init__", `,"edited":{},"reactions":[{"name":"+1","users":["U2"]}]`),
 		slackSays(2, "", "built", `,"bot_id":"B1","username":"CI"`+slackReplyTo(1)),

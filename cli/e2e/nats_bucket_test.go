@@ -3,7 +3,6 @@ package e2e_test
 import (
 	"io"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -101,9 +100,6 @@ func TestNATSWithoutBinding(t *testing.T) {
 
 // TestNATSRollingUpgrade replaces a released node with this version and back, twice. Each erases a file.
 func TestNATSRollingUpgrade(t *testing.T) {
-	if help, _ := exec.Command(oldBinary(t), "serve", "--help").Output(); !strings.Contains(string(help), "--nats-stream") {
-		t.Skip("needs a release with NATS")
-	}
 	t.Parallel()
 	s := newNATSSite(t)
 	var previous *groupNode

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -124,12 +123,7 @@ func TestNATSUpgradeAndBack(t *testing.T) {
 	first, second := g.nodes[0], g.nodes[1]
 	ann := client.REST{URL: first.url(), Token: openHall(t, first.url()).token, HTTP: oneShot}
 	mustSucceed(t, ann.Do(t.Context(), http.MethodPost, "/rooms", map[string]string{"name": "tea"}, nil))
-	help, err := exec.Command(old, "serve", "--help").Output()
-	mustSucceed(t, err)
-	hasFiles := bytes.Contains(help, []byte("--max-upload"))
-	if hasFiles {
-		furnishTea(t, ann)
-	}
+	furnishTea(t, ann)
 	var want []string
 	say := func(n *groupNode, body string) {
 		t.Helper()
@@ -144,9 +138,7 @@ func TestNATSUpgradeAndBack(t *testing.T) {
 		if got, err := bodies(ann, "tea"); err != nil || !containsAll(slices.Sorted(slices.Values(got)), want) {
 			t.Fatalf("the node has %q, %v; want %q", got, err, want)
 		}
-		if hasFiles {
-			checkTea(t, ann)
-		}
+		checkTea(t, ann)
 	}
 	say(first, "on both nodes")
 	say(second, "also on both")

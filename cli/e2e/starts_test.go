@@ -1,12 +1,10 @@
 package e2e_test
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -167,9 +165,6 @@ func TestJoinWithKills(t *testing.T) {
 // TestJoinDuringUpgrade: this version and the other one each join from a snapshot of the other.
 func TestJoinDuringUpgrade(t *testing.T) {
 	old, today := oldBinary(t), buildKlatch(t)
-	if help, _ := exec.Command(old, "serve", "--help").Output(); !bytes.Contains(help, []byte("--mcp-oauth")) {
-		t.Skip("only neighbouring releases take each other's snapshots")
-	}
 	for _, way := range joinWays {
 		for name, binaries := range map[string][2]string{"from the old": {old, today}, "from the new": {today, old}} {
 			t.Run(way+" "+name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/released"
 )
 
@@ -14,7 +15,7 @@ const tooOldRemedy = "stop all nodes, then upgrade them"
 // tooOldBinary returns the newest release that cannot be a peer. No release differs less from one that can.
 func tooOldBinary(t *testing.T) string {
 	t.Helper()
-	released.Selected(t) // skips the test where no release can be built
+	testenv.Tool(t, "git") // skips the test where no release can be built
 	i := slices.IndexFunc(released.All, func(r released.Release) bool { return r.Version == "v0.6.0" })
 	return released.All[i].Binary(t)
 }

@@ -1,7 +1,6 @@
 package e2e_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"path"
@@ -18,9 +17,6 @@ func TestActivityAcrossUpgrades(t *testing.T) {
 	old, today := oldBinary(t), buildKlatch(t)
 	n := newGroup(t, old, 1).nodes[0]
 	ada, bob := n.ada(), chatter{rest(t, n.url(), "bob", "tea"), t}
-	if err := bob.Do(t.Context(), http.MethodGet, "/activity", nil, new(json.RawMessage)); err != nil {
-		t.Skipf("the other version has no activity: %v", err)
-	}
 	reply := func(c chatter, root, body string) string {
 		return c.do(http.MethodPost, "/rooms/tea/messages", map[string]any{"body": body, "reply_to": root, "thread_only": true})
 	}

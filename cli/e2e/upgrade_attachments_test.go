@@ -17,20 +17,11 @@ import (
 type upgradeFiles map[string]string
 
 // exchange uploads a file on each node, posts it on the next, and sets an avatar. Then each node
-// must serve these and all earlier ones. It skips nodes whose version has no files.
+// must serve these and all earlier ones.
 func (u upgradeFiles) exchange(t *testing.T, g *group) {
 	t.Helper()
 	const room = "files"
-	var nodes []*groupNode
-	for _, n := range g.nodes {
-		help, _, err := n.klatch("serve", "--help")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.Contains(help, "--max-upload") {
-			nodes = append(nodes, n)
-		}
-	}
+	nodes := g.nodes
 	for i, n := range nodes {
 		user := fmt.Sprintf("user%d", len(u))
 		here, next := rest(t, n.url(), user, room), rest(t, nodes[(i+1)%len(nodes)].url(), user, room)

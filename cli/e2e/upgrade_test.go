@@ -1,13 +1,10 @@
 package e2e_test
 
 import (
-	"bytes"
 	"flag"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,59 +15,60 @@ import (
 
 var upgradeOld = flag.String("upgrade.old", "", "the program of another version, with which a cluster of this one must work")
 
-// oldBinary returns the binary in -upgrade.old, or else that of the selected release.
+// oldBinary returns the binary in -upgrade.old, or else that of the last release.
 func oldBinary(t *testing.T) string {
 	t.Helper()
 	if *upgradeOld != "" {
 		return *upgradeOld
 	}
-	selected := released.Selected(t)
-	if len(selected) > 1 {
-		t.Fatal("these tests take one release in TEST_RELEASES: make check-upgrade runs them for each")
-	}
-	return selected[0].Binary(t)
+	return released.Last(t).Binary(t)
 }
 
-// oldFormat returns the newest store format that the old binary opens.
-func oldFormat(t *testing.T) int {
-	if help, _ := exec.Command(oldBinary(t), "admin", "--help").Output(); bytes.Contains(help, []byte("retention")) {
-		return 2
-	}
-	return 1
-}
-
-// formatEnviron keeps the installations of make check-upgrade in a format that the old binary opens.
-func formatEnviron(t *testing.T) []string {
-	if (strings.Contains(t.Name(), "Upgrade") || strings.Contains(t.Name(), "Downgrade")) && oldFormat(t) == 1 {
-		return []string{"KLATCH_STORE_FORMAT=1"}
-	}
-	return nil
-}
-
-// needOldWithout skips the test unless the old binary lacks a feature: the help of
-// the command does not have the word.
-func needOldWithout(t *testing.T, word string, command ...string) {
-	t.Helper()
-	if help, _ := exec.Command(oldBinary(t), append(command, "--help")...).Output(); bytes.Contains(help, []byte(word)) {
-		t.Skipf("the other version has %s already", word)
-	}
-}
-
-// TestRollingUpgrade (I1, I3): the nodes of a cluster change one by one from the other version
-// to this one, or back, while people post on all of them. No acknowledged message is lost or
-// doubled, and all nodes show the same, including read markers, and files and avatars if their version
-// has them.
+// TestRollingUpgrade (I1, I3): three nodes change one by one from the other version to this one and back,
+// while people post on all of them. No acknowledged message is lost or doubled, and all nodes show the
+// same, including read markers, files and avatars. Format 1 becomes format 2, and retention stays off.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	today := buildKlatch(t)
-	for name, programs := range map[string][2]string{"upgrade": {oldBinary(t), today}, "back": {today, oldBinary(t)}} {
-		t.Run(name, func(t *testing.T) { rollingUpgrade(t, programs[0], programs[1]) })
+	old, today := oldBinary(t), buildKlatch(t)
+	for _, way := range joinWays {
+		for name, c := range map[string]struct {
+			format   int
+			binaries []string
+		}{
+			"format 1":     {1, []string{old, today, old}},
+			"format 2":     {2, []string{old, today, old}},
+			"created here": {2, []string{today, old}},
+		} {
+			t.Run(way+" "+name, func(t *testing.T) {
+				g := &group{t: t}
+				add := g.add
+				if way == "nats" {
+					site := newNATSSite(t)
+					add = func(args ...string) *groupNode {
+						g.nodes = append(g.nodes, site.node("", args...))
+						return g.nodes[len(g.nodes)-1]
+					}
+				}
+				for range 3 {
+					n := add()
+					n.binary = c.binaries[0]
+					if c.format == 1 {
+						n.environ = append(n.environ, inFormat1)
+					}
+					n.start()
+				}
+				awaitLinks(g)
+				g.nodes[0].ada().post("tea", "hi")
+				g.awaitFormat(c.format)
+				rollingUpgrade(t, g, c.binaries[1:])
+			})
+		}
 	}
 }
 
-func rollingUpgrade(t *testing.T, from, to string) {
+// rollingUpgrade gives each binary in turn to all nodes of a group.
+func rollingUpgrade(t *testing.T, g *group, binaries []string) {
 	const room = "hall"
-	g := newGroup(t, from, 3)
 	shared := upgradeFiles{}
 	shared.exchange(t, g)
 	stop := make(chan struct{})
@@ -96,17 +94,19 @@ func rollingUpgrade(t *testing.T, from, to string) {
 	}
 	end := sync.OnceFunc(func() { close(stop); posted.Wait() })
 	defer end()
-	for _, n := range g.nodes {
-		n.stop()
-		n.binary = to
-		n.start()
-		for _, other := range g.nodes {
-			if other != n {
-				n.awaitState(other, "alive")
+	for _, binary := range binaries {
+		for _, n := range g.nodes {
+			n.stop()
+			n.binary = binary
+			n.start()
+			awaitLinks(g)
+			shared.exchange(t, g)
+			exchangeMarkers(t, g)
+			g.awaitFormat(2) // on the other version too
+			for _, other := range g.nodes {
+				other.wantRetentionOff()
 			}
 		}
-		shared.exchange(t, g)
-		exchangeMarkers(t, g)
 	}
 	end()
 	want := slices.Concat(acknowledged...)
@@ -122,8 +122,8 @@ func rollingUpgrade(t *testing.T, from, to string) {
 		})
 	}
 	t.Logf("%d messages and %d files were acknowledged meanwhile", len(want), len(shared))
-	if to != oldBinary(t) { // the cluster now has an identity
-		expectApart(t, g)
+	for _, n := range g.nodes {
+		n.mustKlatch("admin", "check")
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
@@ -184,9 +183,6 @@ func (v *mixedViewer) audit(next string) {
 func TestWatchingDuringUpgrade(t *testing.T) {
 	t.Parallel()
 	h := &mixedHall{group: newGroup(t, oldBinary(t), 2), rng: rand.New(rand.NewPCG(1, 0)), frames: map[string]int{}}
-	if !strings.Contains(fetch(t, h.nodes[0].url()+"/api/v1/openapi.json"), "voteInPoll") {
-		t.Skip("this release has no polls")
-	}
 	h.nodes[1].stop()
 	h.nodes[1].binary = buildKlatch(t)
 	h.nodes[1].start()

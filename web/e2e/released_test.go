@@ -32,7 +32,7 @@ func releasedPage(t *testing.T, r released.Release) map[string][]byte {
 // TestReleasedStorage lets each released page store a thread, a draft and unsent posts, and then loads this page.
 func TestReleasedStorage(t *testing.T) {
 	t.Parallel()
-	for _, r := range released.Selected(t) {
+	for _, r := range []released.Release{released.Last(t)} {
 		t.Run(r.Version, func(t *testing.T) {
 			n := startNode(t)
 			ada := n.register(t, "ada", "Ada Lovelace")

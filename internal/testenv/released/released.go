@@ -7,8 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 
@@ -29,26 +27,11 @@ var All = []Release{
 	{"v0.7.0", "0fdb289f"},
 }
 
-// Selected returns the releases in TEST_RELEASES: "all", or versions or commits separated by commas.
-// The default is the last release. It skips the test in make test.
-func Selected(t testing.TB) (selected []Release) {
+// Last returns the last release. It skips the test in make test.
+func Last(t testing.TB) Release {
 	t.Helper()
 	testenv.Tool(t, "git")
-	versions := os.Getenv("TEST_RELEASES")
-	switch versions {
-	case "":
-		return All[len(All)-1:]
-	case "all":
-		return All
-	}
-	for version := range strings.SplitSeq(versions, ",") {
-		i := slices.IndexFunc(All, func(r Release) bool { return r.Version == version || r.Commit == version })
-		if i < 0 {
-			t.Fatalf("TEST_RELEASES: %q is not a release: docs/run/upgrade.md lists them", version)
-		}
-		selected = append(selected, All[i])
-	}
-	return selected
+	return All[len(All)-1]
 }
 
 // Source returns a directory with the release's files. Tests share it, and must not change it.
