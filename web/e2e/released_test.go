@@ -10,6 +10,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
 	"github.com/klatch-chat/klatch/internal/testenv/released"
 	"github.com/klatch-chat/klatch/web"
@@ -32,7 +33,8 @@ func releasedPage(t *testing.T, r released.Release) map[string][]byte {
 // TestReleasedStorage lets each released page store a thread, a draft and unsent posts, and then loads this page.
 func TestReleasedStorage(t *testing.T) {
 	t.Parallel()
-	for _, r := range []released.Release{released.Last(t)} {
+	testenv.Tool(t, "git")
+	for _, r := range released.All {
 		t.Run(r.Version, func(t *testing.T) {
 			n := startNode(t)
 			ada := n.register(t, "ada", "Ada Lovelace")
