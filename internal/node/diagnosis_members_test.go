@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -136,10 +137,13 @@ func TestJoinNamesOnlyItself(t *testing.T) {
 func TestNodeThatHasMetNobody(t *testing.T) {
 	inSimulation(t, func(t *testing.T) {
 		old := enginetest.New(t, t.TempDir(), storage.Options{}).Start(engine.Config{}) // writes format 1
-		old.AddUser("bob")
+		old.AddAdmin("ada")
+		_, token, err := accounts.Login(t.Context(), old.Engine, "ada", "password-ada", "")
+		succeed(t, err)
 		old.Stop()
 		flags := values{"cluster-addr": "127.0.0.1:0", "erase-every": "1s"}
-		x := examine(t, old.Dir, values{"cluster-addr": "127.0.0.1:0", "erase-every": "1s", "join": unusedAddress(t)}).signUp()
+		x := examine(t, old.Dir, values{"cluster-addr": "127.0.0.1:0", "erase-every": "1s", "join": unusedAddress(t)})
+		x.token = token
 		x.begins("member_missing", "no member responds at --join")
 		if status, text := x.call("POST", "/admin/retention/enable", object{"confirm": true}); status != http.StatusConflict {
 			t.Errorf("enabling retention: %d %s", status, text)
