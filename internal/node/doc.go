@@ -17,5 +17,5 @@
 //   - Joining a cluster: join, membership, nats.
 //   - The control socket, which klatch admin uses: control.
 //   - Monitoring: ops, metrics, stats, diagnosis, load, logger.
-//   - The process and its machine: memory, descriptors, service_manager, watchdog, steady_clock, asleep.
+//   - The process and its machine: memory, descriptors, service, watchdog, steady_clock, asleep.
 package node
