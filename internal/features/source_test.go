@@ -52,13 +52,15 @@ var (
 
 // A process may have several engines, so their state belongs in an engine.Slot.
 func TestNoPackageState(t *testing.T) {
-	for _, file := range slices.Concat(sourceFiles(t, "."), sourceFiles(t, "../feature"), sourceFiles(t, "../core")) {
+	const engineDir = "../../engine"
+	inEngine := slices.DeleteFunc(sourceFiles(t, engineDir), func(file string) bool { return filepath.Dir(file) != engineDir })
+	for _, file := range slices.Concat(sourceFiles(t, "."), sourceFiles(t, "../feature"), inEngine) {
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, name := range packageState(parsed) {
-			t.Errorf("%s: all engines share %s; use Feature.Start and core.Slot", file, name)
+			t.Errorf("%s: all engines share %s; use Feature.Start and engine.Slot", file, name)
 		}
 	}
 	sample, err := parser.ParseFile(token.NewFileSet(), "", `package p

@@ -13,7 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/providers"
-	"github.com/klatch-chat/klatch/internal/lib/oidc"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 )
 
@@ -64,10 +64,7 @@ func (h *observedHistory) endings() []ending {
 		{name: "provided-out", provided: true, end: signOut},
 		{name: "provided-revoked", provided: true, end: admin("DELETE", "/sessions", nil)},
 		{name: "refused", provided: true, end: func(u *observedUser) {
-			leaver := providers.ProvidedUser{
-				Issuer: observedIssuer, Subject: u.name, Refusal: "no group",
-				Rules: providers.Rules{Admission: [][]string{{"staff=true"}}}, Claims: oidc.Results{"staff=true": oidc.Lacks},
-			}
+			leaver := enginetest.WithRefusal(providers.ProvidedUser{Issuer: observedIssuer, Subject: u.name}, "no group")
 			if _, _, err := providers.SignInProvided(h.t.Context(), anywhere(), leaver, ""); err == nil {
 				h.t.Fatal("the rules admit the user")
 			}

@@ -14,9 +14,11 @@ import (
 func TestSessionsHaveOneSource(t *testing.T) {
 	want := map[string]string{
 		"accounts/issue.go":   "uncheckedSession( uncheckedSession( UseSession uncheckedSession(",
-		"accounts/login.go":   "uncheckedSession(", // a new password, after mayRenew
-		"accounts/tokens.go":  "uncheckedSession(", // bots
-		"renewal/renewal.go":  "UseSession",        // the same session, for longer
+		"accounts/login.go":   "uncheckedSession(",     // a new password, after mayRenew
+		"accounts/tokens.go":  "uncheckedSession(",     // bots
+		"renewal/renewal.go":  "UseSession",            // the same session, for longer
+		"auth.go":             "UseSession UseSession", // the engine only verifies them
+		"auth_token.go":       "UseSession",            // the constant
 		"twofactor/prove.go":  ".RedeemTicket(",
 		"twofactor/change.go": ".RenewSession(",
 	}

@@ -299,10 +299,6 @@ func TestLargeGroup(t *testing.T) {
 
 // providedDan is what a provider says about dan and the group eng. With a refusal, dan fails a rule of admission.
 func providedDan(refusal string, eng oidc.Result) providers.ProvidedUser {
-	dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Refusal: refusal, Claims: oidc.Results{"groups=eng": eng}}
-	if refusal != "" {
-		dan.Rules.Admission = [][]string{{"staff=true"}}
-		dan.Claims["staff=true"] = oidc.Lacks
-	}
-	return dan
+	dan := providers.ProvidedUser{Issuer: "https://id.example.org", Subject: "1", Username: "dan", Claims: oidc.Results{"groups=eng": eng}}
+	return enginetest.WithRefusal(dan, refusal)
 }

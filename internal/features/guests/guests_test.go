@@ -130,10 +130,13 @@ func TestSingleSignOnPromotesNoGuest(t *testing.T) {
 		return x.Identify(token).User, nil
 	}
 	forGuests := invitation(x, `{"guest_rooms":["tea"],"uses":5}`).Code
-	admins := providers.Rules{Admins: []string{"role=admin"}}
+	refused := enginetest.WithRefusal(providers.ProvidedUser{}, "wrong domain")
+	invited := enginetest.WithAdminClaim(refused, oidc.Has)
+	invited.Invite = forGuests
 	for _, p := range []providers.ProvidedUser{
-		{Invite: forGuests, Refusal: "wrong domain", Rules: admins, Claims: oidc.Results{"role=admin": oidc.Has}}, {Refusal: "wrong domain"},
-		{Rules: admins, Claims: oidc.Results{"role=admin": oidc.Lacks}}, {Rules: admins, Claims: oidc.Results{"role=admin": oidc.Has}}, {Invite: invitation(x, `{}`).Code}, {Invite: invitation(x, `{"admin":true}`).Code},
+		invited, refused,
+		enginetest.WithAdminClaim(providers.ProvidedUser{}, oidc.Lacks), enginetest.WithAdminClaim(providers.ProvidedUser{}, oidc.Has),
+		{Invite: invitation(x, `{}`).Code}, {Invite: invitation(x, `{"admin":true}`).Code},
 	} {
 		p.Subject = "gus"
 		user, err := signIn(p)
@@ -143,7 +146,7 @@ func TestSingleSignOnPromotesNoGuest(t *testing.T) {
 		wantGuest(x, user, 1)
 	}
 	_, err1 := signIn(providers.ProvidedUser{Subject: "eve"})
-	_, err2 := signIn(providers.ProvidedUser{Subject: "eve", Refusal: "has left the company", Invite: forGuests})
+	_, err2 := signIn(enginetest.WithRefusal(providers.ProvidedUser{Subject: "eve", Invite: forGuests}, "has left the company"))
 	if err1 != nil || !errors.Is(err2, engine.ErrForbidden) {
 		t.Errorf("a former member with an invitation for guests: %v, %v", err1, err2)
 	}

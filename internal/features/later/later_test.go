@@ -337,8 +337,7 @@ func TestSuspensionPauses(t *testing.T) {
 	x.add(`{"kind":"reminder","body":"call home","in_s":7200}`)
 	notes := x.notes()
 
-	refused := bob
-	refused.Refusal = "no group"
+	refused := enginetest.WithRefusal(bob, "no group")
 	_, _, err := providers.SignInProvided(t.Context(), x.Engine, refused, "")
 	enginetest.Refusal(t, err, engine.CodeForbidden)
 	x.pass(3 * time.Hour)

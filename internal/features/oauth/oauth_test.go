@@ -299,8 +299,7 @@ func TestSuspensionPausesGrants(t *testing.T) {
 	s.Must(err)
 	session := s.Identify(token)
 	tokens := s.redeem(s.code(session, testRequest), "")
-	refused := ann
-	refused.Refusal = "no group"
+	refused := enginetest.WithRefusal(ann, "no group")
 	if _, _, err := providers.SignInProvided(t.Context(), s.Engine, refused, ""); err == nil || s.accepts(tokens) {
 		t.Fatalf("the grant of a suspended person works: %v", err)
 	}

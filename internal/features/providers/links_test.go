@@ -119,7 +119,7 @@ func TestReleasedSignInsEnd(t *testing.T) {
 	n := enginetest.OpenAPI(t)
 	for subject, end := range map[string]func(engine.ID){
 		"refused": func(engine.ID) {
-			notAdmitted(n, withRefusal(providers.ProvidedUser{Issuer: issuer, Subject: "refused"}, "no group"), "no group")
+			notAdmitted(n, enginetest.WithRefusal(providers.ProvidedUser{Issuer: issuer, Subject: "refused"}, "no group"), "no group")
 		},
 		"leaving": func(engine.ID) { logout(n, providers.ProvidedLogout{Subject: "leaving", Session: "s"}) },
 		"unlinked": func(user engine.ID) {

@@ -33,7 +33,7 @@ func newLinked(t *testing.T) *linked {
 
 func (x *linked) signOn(token, refusal string) error {
 	p := providers.ProvidedUser{Issuer: issuer, Subject: "dan", VerifiedEmail: "dan@example.org", RefreshToken: token}
-	_, _, err := providers.SignInProvided(x.T.Context(), x.Engine, withRefusal(p, refusal), "")
+	_, _, err := providers.SignInProvided(x.T.Context(), x.Engine, enginetest.WithRefusal(p, refusal), "")
 	return err
 }
 
@@ -58,7 +58,9 @@ func (x *linked) sweep(after time.Duration, p providers.ProvidedUser, err error,
 func TestRefusalSuspendsThePassword(t *testing.T) {
 	for name, end := range map[string]func(*linked){
 		"sign-on": func(x *linked) { enginetest.Refusal(x.T, x.signOn("", "no group"), engine.CodeForbidden) },
-		"refresh": func(x *linked) { x.Must(x.sweep(2*time.Hour, withRefusal(providers.ProvidedUser{}, "no group"), nil)) },
+		"refresh": func(x *linked) {
+			x.Must(x.sweep(2*time.Hour, enginetest.WithRefusal(providers.ProvidedUser{}, "no group"), nil))
+		},
 		"revoked": func(x *linked) { x.Must(x.sweep(2*time.Hour, person("dan"), providers.ErrRevoked)) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +103,7 @@ func TestLastAdministratorKeepsThePassword(t *testing.T) {
 func TestRefreshKeepsTheLatestToken(t *testing.T) {
 	x, down := newLinked(t), errors.New("down")
 	with := func(token string) providers.ProvidedUser {
-		return withAdminClaim(providers.ProvidedUser{RefreshToken: token}, oidc.Has)
+		return enginetest.WithAdminClaim(providers.ProvidedUser{RefreshToken: token}, oidc.Has)
 	}
 	x.Must(x.sweep(time.Minute, with("early"), nil))
 	for _, token := range []string{"", "second"} {

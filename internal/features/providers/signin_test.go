@@ -104,7 +104,7 @@ func TestProvidedAdmission(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t, func(c *engine.Config) { c.Registration = engine.RegistrationClosed })
 	guest := person("guest")
-	guest = withRefusal(guest, "wrong domain")
+	guest = enginetest.WithRefusal(guest, "wrong domain")
 	notAdmitted(n, guest, "wrong domain")
 	if _, err := n.FindUser("guest"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a refused person has an account: %v", err)
@@ -128,7 +128,7 @@ func TestProvidedAdmission(t *testing.T) {
 	staff := person("staff")
 	staff.Invite = invitation(n, invites.NewInvite{})
 	session := provided(n, staff)
-	staff = withRefusal(staff, "no group")
+	staff = enginetest.WithRefusal(staff, "no group")
 	notAdmitted(n, staff, "no group, and the invite has been used")
 	if !n.Refuses(session) {
 		t.Error("the session of a refused account continues")
@@ -181,7 +181,7 @@ func TestProvidedRole(t *testing.T) {
 	t.Parallel()
 	n := enginetest.OpenAPI(t)
 	as := func(subject string, admin oidc.Result) *engine.Identity {
-		return provided(n, withAdminClaim(person(subject), admin))
+		return provided(n, enginetest.WithAdminClaim(person(subject), admin))
 	}
 	ada := as("ada", oidc.Has)
 	wantAdmin(n, ada, true, "granted")
@@ -199,7 +199,7 @@ func TestProvidedRole(t *testing.T) {
 	as("bob", oidc.Has)
 	wantAdmin(n, as("bob", oidc.Lacks), true, "appointed by hand")
 
-	refused := withRefusal(withAdminClaim(person("ada"), oidc.Has), "no group")
+	refused := enginetest.WithRefusal(enginetest.WithAdminClaim(person("ada"), oidc.Has), "no group")
 	notAdmitted(n, refused, "no group")
 	wantAdmin(n, ada, false, "no longer admitted")
 

@@ -235,7 +235,7 @@ func TestRefusalsAtSignOnBecomeAnIncident(t *testing.T) {
 	names, all := x.hireMany(4)
 	for i, name := range names {
 		p := x.describe(name)
-		p = withRefusal(p, "a mistake in the rules")
+		p = enginetest.WithRefusal(p, "a mistake in the rules")
 		_, _, err := providers.SignInProvided(t.Context(), x.Engine, p, "")
 		enginetest.Refusal(t, err, engine.CodeForbidden)
 		x.Must(x.after(0))
@@ -380,11 +380,11 @@ func TestMissingClaimMeansNoGroups(t *testing.T) {
 func TestSuspendedLastAdministratorKeepsTheRole(t *testing.T) {
 	x := newStaff(t)
 	eve, p := x.hire("eve", "t"), x.describe("eve")
-	p = withAdminClaim(p, oidc.Has)
+	p = enginetest.WithAdminClaim(p, oidc.Has)
 	_, _, err := providers.SignInProvided(t.Context(), x.Engine, p, "")
 	x.Must(err)
 	x.Do(x.Managing(x.Root.User), "adminChangeUser", `{"role":"user"}`)
-	p = withRefusal(p, "a mistake in the rules")
+	p = enginetest.WithRefusal(p, "a mistake in the rules")
 	for range 2 {
 		_, _, err = providers.SignInProvided(t.Context(), x.Engine, p, "")
 		enginetest.Refusal(t, err, engine.CodeForbidden)

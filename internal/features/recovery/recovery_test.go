@@ -19,7 +19,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/recovery"
-	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -136,11 +135,8 @@ func TestRecoveryKeepsWhatIsTheOwners(t *testing.T) {
 
 // signOn returns the account that the provider's identity of ann opens; zero if the rules refuse it.
 func (x team) signOn(session, refusal string) engine.ID {
-	p := providers.ProvidedUser{Issuer: issuer, Subject: "ann", VerifiedEmail: "ann@example.org", Session: session, Refusal: refusal}
-	if refusal != "" {
-		p.Rules.Admission = [][]string{{"staff=true"}}
-		p.Claims = oidc.Results{"staff=true": oidc.Lacks}
-	}
+	p := providers.ProvidedUser{Issuer: issuer, Subject: "ann", VerifiedEmail: "ann@example.org", Session: session}
+	p = enginetest.WithRefusal(p, refusal)
 	token, _, err := providers.SignInProvided(x.T.Context(), x.Engine, p, "")
 	if refusal != "" && err != nil {
 		return engine.ID{}

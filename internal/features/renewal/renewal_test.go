@@ -13,7 +13,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/renewal"
-	"github.com/klatch-chat/klatch/internal/lib/oidc"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -206,10 +205,7 @@ func TestEndsRaceWithARenewal(t *testing.T) {
 			s.a.Succeeds(bans.Ban(ctx, s.a.Engine, operator, engine.Ban{User: who.User, Until: engine.Time(s.clock.Now().Add(time.Hour).UnixMilli())}))
 		},
 		"a suspension": func(s *site, _, _ *engine.Identity) {
-			leaver := providers.ProvidedUser{
-				Issuer: issuer, Subject: "dan", Refusal: "has left",
-				Rules: providers.Rules{Admission: [][]string{{"staff=true"}}}, Claims: oidc.Results{"staff=true": oidc.Lacks},
-			}
+			leaver := enginetest.WithRefusal(providers.ProvidedUser{Issuer: issuer, Subject: "dan"}, "has left")
 			_, _, err := providers.SignInProvided(ctx, s.a.Engine, leaver, "")
 			enginetest.Refusal(s.t, err, engine.CodeForbidden)
 		},

@@ -1,4 +1,4 @@
-package providers_test
+package enginetest
 
 import (
 	"maps"
@@ -15,8 +15,8 @@ func withClaim(p providers.ProvidedUser, claim string, result oidc.Result) provi
 	return p
 }
 
-// withRefusal returns a person who fails a rule of admission, unless reason is empty.
-func withRefusal(p providers.ProvidedUser, reason string) providers.ProvidedUser {
+// WithRefusal returns a person who fails a rule of admission, unless reason is empty.
+func WithRefusal(p providers.ProvidedUser, reason string) providers.ProvidedUser {
 	if reason == "" {
 		return p
 	}
@@ -25,8 +25,8 @@ func withRefusal(p providers.ProvidedUser, reason string) providers.ProvidedUser
 	return withClaim(p, "staff=true", oidc.Lacks)
 }
 
-// withAdminClaim returns a person with a result for the claim that makes administrators.
-func withAdminClaim(p providers.ProvidedUser, result oidc.Result) providers.ProvidedUser {
+// WithAdminClaim returns a person with a result for the claim that makes administrators.
+func WithAdminClaim(p providers.ProvidedUser, result oidc.Result) providers.ProvidedUser {
 	p.Rules.Admins = []string{"role=admin"}
 	return withClaim(p, "role=admin", result)
 }
