@@ -39,7 +39,7 @@ func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, p
 	}}
 	sum, err := r.run(ctx, a)
 	for h, whole := range r.contents.whole {
-		if err == nil && !whole && want(h) {
+		if err == nil && !whole && (want == nil || want(h)) {
 			err = to.Remove(filepath.Join(files.Dir, files.Path(h)))
 		}
 	}
