@@ -57,6 +57,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if err != nil {
 		return err
 	}
+	protectData(c.Data, log)
 	n.longStart.reported, n.longStart.tls = time.Now(), certificates.config
 	store, err := storage.Open(c.Data, storage.Options{Memory: c.Memory - answerMemory(c), Logger: log, FS: config.Disk, Now: config.Clock, Progress: n.storeProgress})
 	if n.longStart.end(); err != nil {

@@ -11,5 +11,5 @@ import (
 // cluster a wrong clock, or a full or slow disk.
 var (
 	Clock func() time.Time = time.Now
-	Disk  vfs.FS           = ownedDisk{vfs.Default}
+	Disk  vfs.FS           = ownedDisk{privateDisk{vfs.Default}}
 )

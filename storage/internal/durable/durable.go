@@ -51,7 +51,7 @@ func WriteFile(disk vfs.FS, dir, name string, content []byte) error {
 	}
 	f = vfs.NewSyncingFile(f, vfs.SyncingFileOptions{BytesPerSync: step})
 	if f.Fd() != vfs.InvalidFd {
-		err = os.Chmod(path, 0o600) // before it has any content
+		_ = os.Chmod(path, 0o600) // before it has any content; some volumes refuse it
 	}
 	for part := range slices.Chunk(content, step) {
 		if err == nil {
