@@ -29,7 +29,7 @@ func restoreCommand() *cli.Command {
 		Description: "BACKUP is the URL of --backup-bucket, a directory, a file with a tar stream, or - for a tar stream on standard input. It is verified before the node can start. --data must be missing or empty. The node that starts there is a new node with all data of the backup: " +
 			"users stay signed in, and a cluster sends it all later events, unless you use --at. If the backup lacks attachments, the command restores the rest, lists them, and exits with 1.\n\n" +
 			"The backup's configuration is stored in restored/ in the data directory. It has no effect until you name it with --config; then the node joins the old node's cluster.\n\n" +
-			"With --room, the node that runs in --data gets that room back, as a new one with its messages, files and members. The command names everybody who gains access, and asks at a terminal. This needs space for twice the backup's store, and the room's files in TMPDIR or, if that does not exist, in --data. If the room was restored before, it only gets back the files that it lacks.\n\n" +
+			"With --room, the node that runs in --data gets that room back, as a new one with its messages, files and members. If anybody gains access, the command names them, and needs --yes or a confirmation at the terminal. This needs space for twice the backup's store, and the room's files in TMPDIR or, if that does not exist, in --data. If the room was restored before, it only gets back the files that it lacks.\n\n" +
 			"With --only-files, the node that runs in --data gets back the files that it has lost or damaged. Nothing else changes.\n\n" +
 			"Examples:\n   klatch admin restore https://s3.example.org/backups/chat --data /var/lib/klatch\n" +
 			"   klatch admin restore https://s3.example.org/backups/chat --at \"2026-12-22 09:30\" --data /var/lib/klatch\n" +
@@ -42,7 +42,7 @@ func restoreCommand() *cli.Command {
 			&cli.StringFlag{Name: "as", Usage: "`NAME` of the restored room; default: as it was"},
 			&cli.BoolFlag{Name: "without-groups", Usage: "restore the room without its groups, and the members whom they admitted"},
 			&cli.BoolFlag{Name: "dry-run", Usage: "only name who would gain access to the room"},
-			&cli.BoolFlag{Name: "yes", Usage: "do not ask if people gain access to the room"},
+			&cli.BoolFlag{Name: "yes", Usage: "restore the room even if people gain access to it"},
 		}, bucketFlags()...),
 	}, runRestore)
 }

@@ -13,8 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
-// prepare names everybody who gains access, and asks if somebody is at the terminal. Scripts only get the
-// warning, because they restored rooms without --yes before.
+// prepare names everybody who gains access. If there is anybody, it requires --yes or a confirmation at the terminal.
 func (r *roomRestore) prepare(ctx context.Context, c *cli.Context) (plan roomrestore.Plan, err error) {
 	saved, err := roomrestore.SavedIn(r.store, r.copy.Room)
 	if err != nil {
@@ -30,8 +29,11 @@ func (r *roomRestore) prepare(ctx context.Context, c *cli.Context) (plan roomres
 	for _, line := range lines {
 		fmt.Fprintln(c.App.ErrWriter, "klatch:", terminal.Printable(line))
 	}
-	if len(lines) == 0 || c.Bool("yes") || c.Bool("dry-run") || terminal.Of(c.App.Reader) == nil {
+	if len(lines) == 0 || c.Bool("yes") || c.Bool("dry-run") {
 		return plan, nil
+	}
+	if terminal.Of(c.App.Reader) == nil {
+		return roomrestore.Plan{}, terminal.UsageErrorf(c, "the room is not restored, because people would gain access to it: add --yes to accept that")
 	}
 	answered := make(chan error, 1)
 	go func() { answered <- terminal.Confirm(c, "Restore the room?") }()
@@ -45,7 +47,7 @@ func (r *roomRestore) prepare(ctx context.Context, c *cli.Context) (plan roomres
 
 func describeGains(g roomrestore.Gains) (lines []string) {
 	if g.Public {
-		lines = append(lines, "everybody but guests gains access: the room is public in the backup, and became private later")
+		lines = append(lines, "everybody but guests gains access: the room is public in the backup, and is private or unknown on this node")
 	}
 	if len(g.Groups) > 0 {
 		lines = append(lines, "these groups are attached again, unless you add --without-groups: "+strings.Join(g.Groups, ", "))

@@ -1,6 +1,7 @@
 // Package roomrestore is the running node's part in restoring a room. Package roomcopy knows only the backup.
 //
-// Before the copy, [Prepare] compares who will read it with who reads the original, or did when that was deleted.
+// Before the copy, [Prepare] compares who will read it with who reads the original, or did when that was deleted,
+// and likewise with each copy that has replaced it.
 // The plan is advice: groups may change while the operator reads it. After the copy, [Replace] points the
 // references to a deleted original at it. It rewrites the node's records and not the backup's, which would
 // revive revoked grants and sent messages.
@@ -9,6 +10,7 @@ package roomrestore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -78,19 +80,35 @@ type Plan struct {
 
 // Prepare returns the plan for a room. It changes nothing.
 func Prepare(ctx context.Context, e *engine.Engine, s Saved) (p Plan, err error) {
-	original, err1 := e.Store().RoomState(s.Room)
+	rooms, err1 := withReplacements(e, s.Room)
 	outcome, err2 := s.Groups.Predict(e, s.Members)
 	gone, err3 := replaced(e, s.Room)
 	messages, err4 := references.MessagesToMove(ctx, e, s.Room)
-	err = cmp.Or(engine.IgnoreNotFound(err1), err2, err3, err4)
-	p = Plan{Gains: Gains{Public: original.Private && !s.Private, Groups: outcome.Attached}, Replaces: len(gone) > 0, Messages: messages}
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+		return Plan{}, err
+	}
+	public, err := allPublic(e, rooms)
+	if err != nil {
+		return Plan{}, err
+	}
+	p = Plan{Gains: Gains{Public: !s.Private && !public, Groups: outcome.Attached}, Replaces: len(gone) > 0, Messages: messages}
 	p.Lapsed = slices.DeleteFunc(slices.Clone(s.Members), func(user engine.ID) bool { _, stays := outcome.Members[user]; return stays })
 	for user, group := range outcome.Members {
-		role, err1 := e.Store().Role(s.Room, user) // a deleted room keeps its last members
-		u, err2 := e.Store().User(user)
-		if err = cmp.Or(err, err1, engine.IgnoreNotFound(err2)); role == engine.RoleNone && err2 == nil {
-			p.Gains.People = append(p.Gains.People, Person{user, u.Username, group})
+		member, err := memberOfAll(e, rooms, user)
+		if err != nil {
+			return Plan{}, err
 		}
+		if member {
+			continue
+		}
+		u, err := e.Store().User(user)
+		if errors.Is(err, engine.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return Plan{}, err
+		}
+		p.Gains.People = append(p.Gains.People, Person{user, u.Username, group})
 	}
 	slices.SortFunc(p.Gains.People, func(a, b Person) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Username, b.Username))
@@ -101,16 +119,47 @@ func Prepare(ctx context.Context, e *engine.Engine, s Saved) (p Plan, err error)
 	return p, err
 }
 
-// replaced returns the deleted rooms among an original and its earlier replacements.
-func replaced(e *engine.Engine, original engine.ID) ([]engine.ID, error) {
-	rooms := []engine.ID{original}
+// allPublic reports whether the node knows all these rooms as public ones.
+func allPublic(e *engine.Engine, rooms []engine.ID) (bool, error) {
+	for _, room := range rooms {
+		state, err := e.Store().RoomState(room)
+		if err != nil || state.Private {
+			return false, engine.IgnoreNotFound(err)
+		}
+	}
+	return true, nil
+}
+
+// memberOfAll reports whether a user is in all these rooms. A deleted room keeps its last members.
+func memberOfAll(e *engine.Engine, rooms []engine.ID, user engine.ID) (bool, error) {
+	for _, room := range rooms {
+		role, err := e.Store().Role(room, user)
+		if err != nil || role == engine.RoleNone {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// withReplacements returns an original and the copies that have replaced it.
+func withReplacements(e *engine.Engine, original engine.ID) ([]engine.ID, error) {
 	all, err := replacements.List(e.Store(), engine.OfServer)
+	if err != nil {
+		return nil, err
+	}
+	rooms := []engine.ID{original}
 	for _, r := range all {
 		if rest, ok := strings.CutPrefix(r.Key, original.String()+"/"); ok {
 			earlier, _ := engine.ParseID(rest)
 			rooms = append(rooms, earlier)
 		}
 	}
+	return rooms, nil
+}
+
+// replaced returns the deleted rooms among an original and its earlier replacements.
+func replaced(e *engine.Engine, original engine.ID) ([]engine.ID, error) {
+	rooms, err := withReplacements(e, original)
 	rooms = slices.DeleteFunc(rooms, func(room engine.ID) bool {
 		state, failed := e.Store().RoomState(room)
 		err = cmp.Or(err, engine.IgnoreNotFound(failed))
