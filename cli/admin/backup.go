@@ -28,7 +28,7 @@ func backupCommand() *cli.Command {
 		Description: "Writes a snapshot of the store, and the configuration, to DIR, which must be missing or empty. With - in place of DIR it writes a tar stream to standard output. " +
 			"A running node continues to serve. If the exit code is 0, the backup is complete and on disk. If attachments cannot be read, the command keeps the backup without them, lists them, and exits with 1.\n\n" +
 			"With --keep it then verifies the new backup, and removes the node's older backups from the directory that contains DIR. Damaged and incomplete backups do not count, and other files are not touched.\n\n" +
-			"A backup contains secrets: password hashes, the cluster key and the secret for another backend's tokens. Only its owner can read the files; keep these permissions.\n\n" +
+			"A backup contains all messages and password hashes. It omits secret settings such as the cluster key, so keep those elsewhere. Only its owner can read the files; keep these permissions.\n\n" +
 			"Examples:\n   klatch admin backup /var/backups/klatch/monday --data /var/lib/klatch\n" +
 			"   klatch admin backup /var/backups/klatch/2026-12-22 --keep 14 --data /var/lib/klatch\n" +
 			"   klatch admin backup - --data /var/lib/klatch | zstd >monday.tar.zst\n" +

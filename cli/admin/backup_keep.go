@@ -66,5 +66,5 @@ func withParent(dir string) (string, error) {
 
 // ofStatelessNode reports whether the node of a backup ran with --nats.
 func ofStatelessNode(dir string) bool {
-	return savedSettings(filepath.Join(dir, "config", "settings.yaml"))["nats"] != ""
+	return readSavedSettings(filepath.Join(dir, "config", "settings.yaml")).has("nats")
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -28,7 +30,7 @@ func restoreCommand() *cli.Command {
 		Name: "restore", Usage: "create the data directory of a new node from a backup, or bring back one room", ArgsUsage: "BACKUP",
 		Description: "BACKUP is the URL of --backup-bucket, a directory, a file with a tar stream, or - for a tar stream on standard input. It is verified before the node can start. --data must be missing or empty. The node that starts there is a new node with all data of the backup: " +
 			"users stay signed in, and a cluster sends it all later events, unless you use --at. If the backup lacks attachments, the command restores the rest, lists them, and exits with 1.\n\n" +
-			"The backup's configuration is stored in restored/ in the data directory. It has no effect until you name it with --config; then the node joins the old node's cluster.\n\n" +
+			"The backup's configuration is stored in restored/ in the data directory. It has no effect until you name it with --config; then the node joins the old node's cluster. An unencrypted backup omits secret settings: the command lists those that you must set again.\n\n" +
 			"With --room, the node that runs in --data gets that room back, as a new one with its messages, files and members. If anybody gains access, the command names them, and needs --yes or a confirmation at the terminal. This needs space for twice the backup's store, and the room's files in TMPDIR or, if that does not exist, in --data. If the room was restored before, it only gets back the files that it lacks.\n\n" +
 			"With --only-files, the node that runs in --data gets back the files that it has lost or damaged. Nothing else changes.\n\n" +
 			"Examples:\n   klatch admin restore https://s3.example.org/backups/chat --data /var/lib/klatch\n" +
@@ -58,6 +60,8 @@ type restored struct {
 	Generation string    `json:"generation,omitempty"`
 	At         time.Time `json:"at,omitzero"`        // of the restored state of a continuous backup
 	Outbound   bool      `json:"outbound,omitempty"` // the node would send webhooks or Web Push
+	// Omitted names the secret settings that the old node had, and the backup lacks.
+	Omitted []string `json:"omitted_secrets,omitempty"`
 	missingFiles
 }
 
@@ -106,15 +110,16 @@ func runRestore(ctx context.Context, c *cli.Context) error {
 		}
 	}
 	missing, outbound := missingOf(u.lacks, u.causes), sendsRequests(data)
+	settings := readSavedSettings(filepath.Join(data, "restored", "settings.yaml"))
 	if c.Bool("json") {
-		err := terminal.WriteJSON(c.App.Writer, restored{data, u.origin.String(), u.from, u.events, u.sha256, u.generation, u.at.UTC(), outbound, missing})
+		err := terminal.WriteJSON(c.App.Writer, restored{data, u.origin.String(), u.from, u.events, u.sha256, u.generation, u.at.UTC(), outbound, settings.omitted, missing})
 		return errors.Join(err, missing.report(c, "the backup is incomplete", restoreRemedy))
 	}
 	fmt.Fprintf(c.App.Writer, "%s has %d events of node %s, and is node %s\n", data, u.events, u.from, u.origin)
 	if u.generation != "" {
 		fmt.Fprintf(c.App.Writer, "its state is that of %s, from the generation %s\n", u.at.UTC().Format(time.RFC3339), u.generation)
 	}
-	fmt.Fprint(c.App.ErrWriter, startAdvice(data, u.from))
+	fmt.Fprint(c.App.ErrWriter, startAdvice(data, u.from, settings))
 	if c.IsSet("at") {
 		fmt.Fprintln(c.App.ErrWriter, "In a cluster, stop all other members and empty their data directories first: this node refuses members that have later events.")
 		fmt.Fprintln(c.App.ErrWriter, "If it continues with the same --backup-bucket, the backup has two histories: klatch admin stats then says how to end the old one.")
@@ -135,26 +140,48 @@ func markRewind(data string) error {
 }
 
 // startAdvice says how to run a restored directory in place of its old node.
-func startAdvice(data, oldNode string) string {
-	file := filepath.Join(data, "restored", "settings.yaml")
-	advice := fmt.Sprintf("Start it with klatch serve --data %s, with --config %s if it is to run as the old node did.\n", data, file)
-	settings := savedSettings(file)
-	if settings["backup-bucket"] != "" || settings["files-bucket"] != "" {
+func startAdvice(data, oldNode string, settings savedSettings) string {
+	advice := fmt.Sprintf("Start it with klatch serve --data %s, with --config %s if it is to run as the old node did.\n", data, settings.file)
+	if len(settings.omitted) > 0 {
+		var variables []string
+		for _, name := range settings.omitted {
+			variables = append(variables, config.EnvName(name))
+		}
+		advice += "The backup omits secrets. Set them again: " + strings.Join(variables, ", ") + "\n"
+	}
+	if settings.has("backup-bucket") || settings.has("files-bucket") {
 		advice += "Those settings name the old node's buckets: stop that node first, and do not use them for a copy.\n"
 	}
-	if settings["nats"] == "" {
+	if !settings.has("nats") {
 		return advice + "In a cluster or with --files-bucket, if the old node will not return, make the others forget it: klatch cluster leave --node " + oldNode + "\n"
 	}
 	return advice + "The old node ran on NATS. To replace that installation, stop all its nodes, and start this one first, with an unused --nats-stream.\n" +
-		"When it works, delete the old stream's snapshots: klatch cluster leave --node stream-" + terminal.Printable(cmp.Or(settings["nats-stream"], "klatch")) + "\n"
+		"When it works, delete the old stream's snapshots: klatch cluster leave --node stream-" + terminal.Printable(cmp.Or(settings.values["nats-stream"], "klatch")) + "\n"
 }
 
-// savedSettings reads the settings.yaml of a backup. One without a readable file has no settings.
-func savedSettings(file string) (settings map[string]string) {
-	if text, err := os.ReadFile(file); err != nil || yaml.Unmarshal(text, &settings) != nil {
-		return nil
+// savedSettings is the settings.yaml of a backup.
+type savedSettings struct {
+	file    string
+	values  map[string]string
+	omitted []string // the names of secrets
+}
+
+// readSavedSettings returns no settings if the file is missing or unreadable.
+func readSavedSettings(file string) savedSettings {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return savedSettings{file: file}
 	}
-	return settings
+	var values map[string]string
+	if err := yaml.Unmarshal(text, &values); err != nil {
+		return savedSettings{file: file}
+	}
+	return savedSettings{file, values, config.OmittedSecrets(text)}
+}
+
+// has reports whether the old node had a setting.
+func (s savedSettings) has(name string) bool {
+	return s.values[name] != "" || slices.Contains(s.omitted, name)
 }
 
 // sendsRequests reports whether a node in a directory may send webhooks or Web Push.

@@ -105,8 +105,6 @@ func restoreBucket(ctx context.Context, c *cli.Context, url, data string, o cont
 	if err != nil {
 		return r, err
 	}
-	// v0.6.0 ignored a key file, so a restore with one must accept the backups of that release.
-	o.OnlyEncrypted = c.String("backup-key") != ""
 	notices := timerate.Sometimes{Interval: 30 * time.Second}
 	o.Retrying = func(err error) {
 		notices.Do(func() { fmt.Fprintf(c.App.ErrWriter, "klatch: %s; trying again\n", terminal.Printable(err.Error())) })
@@ -114,9 +112,6 @@ func restoreBucket(ctx context.Context, c *cli.Context, url, data string, o cont
 	r, err = repository.Restore(ctx, data, o)
 	if errors.As(err, new(*continuous.DamageError)) && !o.AcceptLoss {
 		err = fmt.Errorf("%w. With --accept-loss the last state before it is used, if there is one", err)
-	}
-	if r.Unencrypted {
-		fmt.Fprintln(c.App.ErrWriter, "klatch: this state was backed up without the key: anyone with access to the bucket could read or change it")
 	}
 	if !r.Next.IsZero() {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: some writes before --at are left out, because their upload has later ones too. For all of them, use --at %s\n",

@@ -99,7 +99,7 @@ func (n *node) startBackup(c config.Config, r *continuous.Repository, e *engine.
 	}
 	n.backup = continuous.Start(r, continuous.Config{
 		Store: store, Open: n.control.open, Every: c.Backup.Every, Keep: c.Backup.Keep,
-		Version: version.Current().Version, Files: c.BackupFiles(), Peers: peers, Now: n.control.now, Logger: n.log,
+		Version: version.Current().Version, Files: c.ContinuousBackupFiles(), Peers: peers, Now: n.control.now, Logger: n.log,
 		Ready: func() bool { return !c.Clustered() || n.caughtUp() }, Confirm: confirm,
 		Note: func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, bucketTimeout)

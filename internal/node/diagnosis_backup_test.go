@@ -133,10 +133,14 @@ func TestBackupKeyFileAfterAnUpgrade(t *testing.T) {
 	bothRefuse(t, "KLATCH_BACKUP_KEY_FILE", c) // a new installation
 
 	succeed(t, os.WriteFile(environment["KLATCH_BACKUP_KEY_FILE"], []byte("# a comment\n"+key.String()+"\n"), 0o600))
-	if out := verify("/chat"); !strings.Contains(out, "without the key") {
-		t.Errorf("verify does not say that the backup is unencrypted:\n%s", out)
+	out, failed := runAdmin(t, "backup", "verify", bucket+"/chat")
+	if !failed || !strings.Contains(out, "unset KLATCH_BACKUP_KEY and KLATCH_BACKUP_KEY_FILE") {
+		t.Errorf("with the key's file, verify accepts an unencrypted backup:\n%s", out)
 	}
-	out, failed := runAdmin(t, "backup", "verify", "--backup-key", key.String(), bucket+"/chat")
+	t.Setenv("KLATCH_BACKUP_KEY_FILE", "")
+	verify("/chat")
+	t.Setenv("KLATCH_BACKUP_KEY_FILE", environment["KLATCH_BACKUP_KEY_FILE"])
+	out, failed = runAdmin(t, "backup", "verify", "--backup-key", key.String(), bucket+"/chat")
 	if !failed || !strings.Contains(out, "leave out the key") {
 		t.Errorf("with --backup-key, verify accepts an unencrypted backup:\n%s", out)
 	}
@@ -149,9 +153,7 @@ func TestBackupKeyFileAfterAnUpgrade(t *testing.T) {
 
 	x = examine(t, data, values{"backup-bucket": bucket + "/chat", "backup-key": string(c.Backup.Key)})
 	x.awaitContinuousBackup()
-	if out := verify("/chat"); strings.Contains(out, "without the key") {
-		t.Errorf("the newest state is not encrypted:\n%s", out)
-	}
+	verify("/chat") // with the key, so the newest state is encrypted
 	x.begins("backup_unencrypted", "without the key")
 	x.advises("backup_unencrypted", "restart it with a new prefix in `--backup-bucket`, verify that backup") // TestAddingAKey waits instead
 	x = x.restart(values{"backup-bucket": bucket + "/new", "backup-key": string(c.Backup.Key)})

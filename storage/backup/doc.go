@@ -63,9 +63,9 @@
 // # Content
 //
 //	store/00000001.pieces ...   the chunks of a Snapshot, each after its length (4 bytes, big-endian); about 8 MiB a file
-//	config/settings.yaml        every setting that the node ran with, as a file for --config
+//	config/settings.yaml        the settings that the node ran with, as a file for --config; of secrets only the names
 //	files/SHA256.00000001 ...   the files that messages name, in parts of 8 MiB
-//	config/file.yaml            the file that the node was given by --config, if there was one
+//	config/file.yaml            the node's file of --config; only in backups of v0.7.0 and earlier
 //	manifest.json               a description of the backup, with each file's size and SHA-256 (manifest.go)
 //
 // The tar stream (POSIX.1-1988 ustar) has config, store, files and the manifest, in this order,

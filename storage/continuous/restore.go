@@ -35,9 +35,6 @@ type Options struct {
 	Progress func(bytes int64) // may be nil
 	// Retrying, if set, receives the errors of requests that are repeated. Calls may be concurrent.
 	Retrying func(error)
-	// OnlyEncrypted refuses a generation that was written without the repository's key, because anyone
-	// who can write to the bucket could have made it.
-	OnlyEncrypted bool
 }
 
 // Restored describes a restore.
@@ -49,8 +46,6 @@ type Restored struct {
 	At         time.Time
 	Next       time.Time // of the following state, if that has writes from before the selected time too
 	Position   engine.Position
-	// Unencrypted is set if there is a key, and the generation was written without it.
-	Unencrypted bool
 
 	Lacks    []storage.NeededFile // uses of files that are missing or damaged
 	Accepted []error              // damage because of which At is earlier than selected
@@ -58,7 +53,7 @@ type Restored struct {
 
 // Restore makes a new node's store in a directory that is missing or empty. After an error the directory
 // is empty, and after a crash storage.Open refuses it. Once it has read the index, it waits for the end of
-// any outage, unless it only verifies (Options.Discard).
+// any outage, unless it only verifies (Options.Discard). A repository with a key refuses an unencrypted generation.
 func (r *Repository) Restore(ctx context.Context, dir string, o Options) (Restored, error) {
 	ctx = retry.Long(ctx, o.report)
 	all, err := r.catalog(ctx)
@@ -73,15 +68,15 @@ func (r *Repository) Restore(ctx context.Context, dir string, o Options) (Restor
 		if err != nil {
 			return Restored{}, err
 		}
-		if g.unencrypted && o.OnlyEncrypted {
+		if g.unencrypted {
 			return Restored{}, errUnencrypted
 		}
 		to, err := storage.Restore(dir, o.Store)
 		if err != nil {
 			return Restored{}, err
 		}
-		x := &restoration{Repository: r.of(g), keyed: r, Options: o, to: to, g: g, reached: g.Start}
-		x.Restored = Restored{Origin: to.Origin(), From: g.node, Generation: g.name, Version: g.Version, Accepted: accepted, Unencrypted: g.unencrypted}
+		x := &restoration{Repository: r, Options: o, to: to, g: g, reached: g.Start}
+		x.Restored = Restored{Origin: to.Origin(), From: g.node, Generation: g.name, Version: g.Version, Accepted: accepted}
 		if err = x.run(ctx); err == nil {
 			return x.Restored, nil
 		}
@@ -97,10 +92,9 @@ func (r *Repository) Restore(ctx context.Context, dir string, o Options) (Restor
 
 // restoration restores one generation.
 type restoration struct {
-	*Repository // of the generation
+	*Repository
 	Options
 	Restored
-	keyed   *Repository // with the key, if there is one
 	to      *storage.Restoration
 	g       *generation
 	store   *storage.Store
@@ -222,12 +216,12 @@ func (x *restoration) restoreFiles(ctx context.Context) error {
 	}
 	found := map[engine.FileHash]bool{{}: true}
 	list = distinct(list)
-	if err := x.download(ctx, x.keyed, list, found); err != nil {
+	if err := x.download(ctx, x.Repository, list, found); err != nil {
 		return err
 	}
-	if x.keyed.key != nil { // a node with a new key needs time to upload all files again; their hashes prove them
+	if x.key != nil { // a node with a new key needs time to upload all files again; their hashes prove them
 		rest := slices.DeleteFunc(list, func(f engine.StoredFile) bool { return found[f.Hash] })
-		if err := x.download(ctx, x.keyed.keyless(), rest, found); err != nil {
+		if err := x.download(ctx, x.keyless(), rest, found); err != nil {
 			return err
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-var errUnencrypted = errors.New("the backup is not encrypted in this state, so anyone who can write to the bucket could have made it. If it is from before you set the key, leave out the key")
+var errUnencrypted = errors.New("the backup is not encrypted in this state, so anyone who can write to the bucket could have made it. If it is from before you set the key, leave out the key: unset KLATCH_BACKUP_KEY and KLATCH_BACKUP_KEY_FILE for this command")
 
 // keyless returns the repository as a node without a key sees it.
 func (r *Repository) keyless() *Repository { return &Repository{objects: r.objects} }

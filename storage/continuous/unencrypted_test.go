@@ -27,7 +27,13 @@ func TestAddingAKey(t *testing.T) {
 	restores := func(when string, selection Selection, want string, unencrypted bool) {
 		t.Helper()
 		c, err := n.tryRestore(keyed, selection)
-		if err != nil || dump(t, c.store) != want || !c.hasFiles() || len(c.Lacks) > 0 || c.Unencrypted != unencrypted {
+		if unencrypted {
+			if !errors.Is(err, errUnencrypted) {
+				t.Fatalf("a restore %s with the key: %v", when, err)
+			}
+			c, err = n.tryRestore(keyed.keyless(), selection)
+		}
+		if err != nil || dump(t, c.store) != want || !c.hasFiles() || len(c.Lacks) > 0 {
 			t.Fatalf("a restore %s: %+v, %v", when, c.Restored, err)
 		}
 	}
@@ -66,9 +72,9 @@ func TestAddingAKey(t *testing.T) {
 		if _, err := n.tryRestore(r, Selection{}); !errors.Is(err, want) {
 			t.Errorf("a restore of the newest state gets %v, want %v", err, want)
 		}
-		if c, err := n.tryRestore(r, old); err != nil || dump(t, c.store) != oldState {
-			t.Errorf("an earlier state without the right key: %v", err)
-		}
+	}
+	if _, err := n.tryRestore(&Repository{objects: n.site, key: newKey(t)}, old); !errors.Is(err, errUnencrypted) {
+		t.Errorf("an earlier state with another key: %v", err)
 	}
 
 	for range 8 { // idle days

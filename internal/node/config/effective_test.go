@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// A node that starts with the settings of a backup runs like the old one.
+// A node that starts with the settings of a backup, and its secrets, runs like the old one.
 func TestEffectiveConfigIsAConfiguration(t *testing.T) {
 	key := "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="
 	secret := "a \"secret\" of an other backend \\ with 'signs': #1"
@@ -17,11 +17,8 @@ func TestEffectiveConfigIsAConfiguration(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := c.effective.files()
-	if !strings.Contains(string(files["file.yaml"]), "max-connections: 77") {
-		t.Errorf("the file is %q", files["file.yaml"])
-	}
-	again, err := load(values{"config": writeConfig(t, string(files["settings.yaml"])), "data": "here"}, nil)
+	files := c.BackupFiles()
+	again, err := load(values{"config": writeConfig(t, string(files["settings.yaml"])), "data": "here"}, values{"KLATCH_AUTH_JWT_SECRET": secret, "KLATCH_CLUSTER_KEY": key})
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, files["settings.yaml"])
 	}

@@ -69,6 +69,9 @@ func loadSettings(flags, environment lookup, defaults map[string]string) (c Conf
 		written[s.Name] = v.text
 		c.effective.add(&s, v.text)
 	}
+	if err := checkOmitted(text, written); err != nil {
+		return Config{}, nil, err
+	}
 	if _, ok := written["unposted-quota"]; !ok { // room for a message with 20 files, and their previews
 		c.UnpostedQuota = max(1<<30, 32*min(c.MaxUpload, 1<<50))
 	}
