@@ -13,7 +13,8 @@ import (
 
 const timeLayout = "2006-01-02 15:04 UTC"
 
-// dialectOf guesses what a payload's *asterisks* mean. A wrong guess only exchanges bold and italic.
+// dialectOf guesses whether a payload was written for Slack. That decides what its *asterisks* mean, and whether
+// typed names mention without link_names.
 func dialectOf(payload object, userAgent string) dialect {
 	forSlack := func(a object) bool { return a["mrkdwn_in"] != nil || a["blocks"] != nil }
 	if forSlack(payload) || slices.ContainsFunc(payload.list("attachments"), forSlack) ||

@@ -13,9 +13,10 @@ import (
 //
 //   - Markup such as <@olga>, <!subteam^oncall> and <!here> always mentions. If the body would hide it, as in
 //     the text beside blocks, in a quote or beyond the limit, a first line repeats it.
-//   - A typed @name does not mention with link_names off, unless parse is "full", nor in a verbatim text.
+//   - A typed @name mentions only with link_names on, or with parse "full". A text that sets verbatim decides
+//     for itself.
 //
-// Unlike in Slack, link_names is on by default: released versions let typed names mention.
+// In Mattermost's dialect link_names is on by default, because its senders mention people by typing their names.
 
 // Webhook converts the payload of an incoming webhook to at most so many bytes. The text is "" if it has
 // nothing to show. username is the sender's name for itself, unchecked.
@@ -24,9 +25,9 @@ func Webhook(payload map[string]any, userAgent string, most int) (text, username
 	username = p.text("username")
 	setting := p.text("link_names")
 	linked := setting == "1" || setting == "true" || p.text("parse") == "full"
-	unlinked := !linked && (setting == "0" || setting == "false")
-
 	c := converter{dialect: dialectOf(p, userAgent), calls: &calls{typed: linked}}
+	unlinked := !linked && (c.dialect == mrkdwn || setting == "0" || setting == "false")
+
 	p, _ = markTyped(payload, unlinked).(map[string]any)
 	whole := c.message(p.text("text"), p["mrkdwn"] != false, p.list("blocks"), p.list("attachments"))
 	text = silenced(Shorten(whole, most))

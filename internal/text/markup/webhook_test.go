@@ -12,11 +12,14 @@ import (
 func TestWebhookMentions(t *testing.T) {
 	section := func(text string) string { return `"blocks":[{"type":"section","text":{` + text + `}}]` }
 	for _, c := range []struct{ fields, want, names string }{ // ¦ is a gap
-		// What released versions did for a payload that is silent about link_names.
+		// Without link_names, typed names mention only in Mattermost's dialect.
 		{`"text":"@olga @room @channel"`, "@olga @room @room", "olga room room"},
 		{`"text":"@olga","parse":"none","link_names":null`, "@olga", "olga"},
-		{section(`"type":"mrkdwn","text":"@olga @here"`), "@olga @here", "olga here"},
-		{section(`"type":"plain_text","text":"@olga (@here)"`), "@olga (@¦here)", "olga"},
+		{section(`"type":"mrkdwn","text":"@olga @here"`), "@¦olga @¦here", ""},
+		{section(`"type":"plain_text","text":"@olga (@here)"`), "@¦olga (@¦here)", ""},
+		{`"text":"<https://x.test|#7> @olga <@bob>"`, "[#7](https://x.test) @¦olga @bob", "bob"},
+		{`"link_names":1,` + section(`"type":"mrkdwn","text":"@olga @here"`), "@olga @here", "olga here"},
+		{`"link_names":1,` + section(`"type":"plain_text","text":"@olga (@here)"`), "@olga (@¦here)", "olga"},
 		{`"text":"@olga",` + section(`"type":"mrkdwn","text":"done"`), "done", ""},
 
 		{`"text":"<!subteam^oncall> <!subteam^S1|dba> <!subteam^S2|@ops>"`, "@oncall @dba @ops", "oncall dba ops"},

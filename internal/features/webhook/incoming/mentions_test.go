@@ -34,6 +34,10 @@ func TestWhomToolsNotify(t *testing.T) {
 		},
 		"Alertmanager": {
 			payload: `{"attachments":[{"text":"@bob @room down","fallback":"down","color":"danger","mrkdwn_in":["fallback","pretext","text"]}]}`,
+			reads:   "🔴 @bob @room down",
+		},
+		"Alertmanager with link_names": {
+			payload: `{"link_names":true,"attachments":[{"text":"@bob @room down","color":"danger","mrkdwn_in":["fallback","pretext","text"]}]}`,
 			reads:   "🔴 @bob @room down", users: []engine.ID{x.Bob.User}, everyone: true,
 		},
 		"text beside blocks": {

@@ -1,0 +1,52 @@
+package e2e_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// With default settings, text that a tool for Slack only quotes notifies nobody. Tools that ask for a mention get it.
+func TestTypedNamesInWebhooks(t *testing.T) {
+	t.Parallel()
+	n := newGroup(t, buildKlatch(t), 1).nodes[0]
+	olga := rest(t, n.url(), "olga", "tea")
+	mustSucceed(t, olga.Do(t.Context(), "GET", "/me", nil, nil))
+	n.mustKlatch("admin", "user", "add", "--no-password", "pager")
+	n.mustKlatch("admin", "room", "role", "tea", "pager", "member")
+	hook := strings.TrimSpace(n.mustKlatch("admin", "incoming-webhook", "add", "--quiet", "tea"))
+
+	for _, c := range []struct {
+		userAgent, payload string
+		notifies           bool
+	}{
+		{"slack-webhook", `{"text":"New commit: thanks @room and @pager"}`, false},
+		{"Alertmanager", `{"attachments":[{"text":"@room @pager","mrkdwn_in":["text"]}]}`, false},
+		{"curl", `{"blocks":[{"type":"section","text":{"type":"mrkdwn","text":"@room @pager"}}]}`, false},
+		{"slack-webhook", `{"text":"@room @pager","link_names":1}`, true},
+		{"slack-webhook", `{"text":"<!channel> <@pager>"}`, true},
+		{"curl", `{"text":"@room @pager"}`, true},
+	} {
+		request, err := http.NewRequestWithContext(t.Context(), "POST", hook, strings.NewReader(c.payload))
+		mustSucceed(t, err)
+		request.Header.Set("User-Agent", c.userAgent)
+		response, err := oneShot.Do(request)
+		mustSucceed(t, err)
+		response.Body.Close()
+		if response.StatusCode != http.StatusOK {
+			t.Fatalf("%s returned %s", c.payload, response.Status)
+		}
+
+		var page struct {
+			Items []struct {
+				Mentions []string
+				Everyone bool
+			}
+		}
+		mustSucceed(t, olga.Do(t.Context(), "GET", "/rooms/tea/messages?limit=1", nil, &page))
+		m := page.Items[0]
+		if m.Everyone != c.notifies || (len(m.Mentions) > 0) != c.notifies {
+			t.Errorf("%s from %s mentions %v, and everyone: %v", c.payload, c.userAgent, m.Mentions, m.Everyone)
+		}
+	}
+}
