@@ -463,7 +463,7 @@ func (r chatResult) printProblems(w io.Writer) {
 		case discord.Deleted, discord.ManyDeleted:
 			fmt.Fprintln(w, "  To get them, import again without the newer file.")
 		case importer.KeepsTime:
-			fmt.Fprintln(w, "  An earlier import had no --time-zone. To correct the times, import with --undo, then again.")
+			fmt.Fprintln(w, "  An earlier import had another --time-zone, or other times. To correct the times, import with --undo, then again.")
 		case tables.NotInFolder:
 			fmt.Fprintln(w, "  A path must begin in that folder, or contain its name. Links that lead out of it, and names that begin with a dot, do not count.")
 		case importer.NotDownloaded:

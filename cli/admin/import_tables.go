@@ -31,7 +31,7 @@ func formatTitle(format string) string {
 // tableFlags say what an app's own tables cannot tell.
 func tableFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.StringFlag{Name: "time-zone", Usage: "`ZONE` of the times in your own tables that have none, such as Europe/Berlin (default: UTC)"},
+		&cli.StringFlag{Name: "time-zone", Usage: "`ZONE` of the times in your own tables that have none, such as UTC or Europe/Berlin"},
 		&cli.StringFlag{Name: "null", Usage: "the unquoted `WORD` that stands for NULL in your own CSV files, or none (default: detected)"},
 		&cli.StringFlag{Name: "escapes", Usage: "the `KIND` of escapes in your own CSV or TSV files: backslash or none (default: detected)"},
 		&cli.BoolFlag{Name: "verbatim-ids", Usage: "take the ids in your own tables as they are written, even ObjectId(...)"},

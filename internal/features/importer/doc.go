@@ -11,7 +11,8 @@
 //     goes only into a private room, and no import adds members to a private room that it has not created.
 //     The exceptions are an app's own subjects and keys (server_subjects.go, server_keys.go).
 //   - Messages keep their millisecond. They arrive as read, and cause no push or webhook (engine/import.go).
-//   - Memory grows with people and rooms, not with messages, except in an undo and in package discord.
+//   - Memory grows with people and rooms, not with messages, except in an undo, in package discord, and
+//     with those that earlier imports have stored in the rooms of an app's tables.
 //
 // # Data flow
 //
@@ -25,7 +26,7 @@
 //
 // The store is the only state. Accounts and rooms have IDs derived from their keys in the export, and
 // records name those that went into existing ones. A message has a nonce derived from its key, and is
-// found by room and millisecond.
+// found by room and millisecond. A row of an app's tables is also found under another time (server_retimed.go).
 //
 // A node may fail with messages that no other has yet, and return after another has imported them again. The
 // nonce then hides one copy of each, and with it whatever refers to that copy. So a later run has a lower

@@ -113,6 +113,7 @@ func TestTablesFilesOfEarlierImport(t *testing.T) {
 func TestTablesZoneAfterImportAsUTC(t *testing.T) {
 	s := newAppSite(t)
 	a := appTables{"users": threeUsers, "messages": "id,from,to,text,createdAt\n1,1,2,old,2024-05-17 09:30:00\n"}
+	s.options.Zone = time.UTC
 	s.bring(a)
 	a["messages"] += "2,1,2,new,2024-05-18 09:30:00\n"
 	s.options.Zone = time.FixedZone("", 9*3600)

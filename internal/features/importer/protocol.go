@@ -116,6 +116,7 @@ type message struct {
 	Aliases     []ref
 	OtherParent ref
 	Former      []engine.ID // of its Room
+	Row         rowKeys     // zero unless it has a UniqueKey
 }
 
 type file struct {
@@ -136,7 +137,7 @@ type reaction struct {
 type batch struct {
 	Run      engine.Origin // zero: store nothing
 	Messages []message
-	More     bool // the node may respond before it has stored them; an error is then that of the next step
+	More     bool // others follow. Then the node may respond before it has stored them; an error is then that of the next step
 }
 
 // fate is what becomes of a message, a reaction or a pin.
@@ -157,7 +158,7 @@ type outcome struct {
 	Orphan       bool   // its thread is not there
 	Lacks        []bool // for each of its files
 	Stranded     bool   // it is there under an alias and without files, which cannot be added to that
-	OtherZone    bool   // it is there under an alias, with its time read in another zone
+	OtherZone    bool   // it is there under an alias, with another time
 }
 
 type finishRequest struct {
@@ -167,7 +168,7 @@ type finishRequest struct {
 
 type undoRequest struct {
 	Run      engine.Origin
-	Messages []message // with only Ref and Room
+	Messages []message // with only Ref, Room and Row
 	Room     string    // a key
 	Emoji    []string  // names, at the end
 }

@@ -202,6 +202,7 @@ func (r *runner) convert(m *record.Message, room Room, author engine.ID) message
 	out := message{Ref: refOf(m.Ref), Room: room.ID, Author: author, Parts: r.partsOf(m.Text), Broadcast: m.Broadcast, Edited: m.Edited, Pinned: m.Pinned}
 	out.Title, out.Former = printable(m.Title), room.Former
 	out.Data = m.Data
+	out.Row = rowKeysOf(m)
 	for _, alias := range m.Aliases {
 		out.Aliases = append(out.Aliases, refOf(alias))
 	}

@@ -41,7 +41,7 @@ func noteOf(f record.File) string {
 
 // sendFiles stores the files of the batch that the node lacks. A message names those that are lost.
 func (r *runner) sendFiles(ctx context.Context) error {
-	outcomes, err := call[[]outcome](ctx, r.Node, stepBatch, batch{Messages: r.messages})
+	outcomes, err := call[[]outcome](ctx, r.Node, stepBatch, batch{Messages: r.messages, More: true})
 	for i, o := range outcomes {
 		source, m := r.sources[i], &r.messages[i]
 		var notes []string

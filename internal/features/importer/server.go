@@ -53,6 +53,8 @@ type Server struct {
 	mu   sync.Mutex // held during a step, so that it sees all that the one before has written
 	run  *run       // nil: none
 	undo *undo      // nil: none
+
+	indexes map[engine.ID]*roomIndex // by room, from a plan until its last message
 }
 
 // run is the import that began last.
@@ -243,6 +245,7 @@ func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
 		return false, err
 	}
 	s.run = nil
+	s.indexes = nil
 	for _, room := range in.Rooms {
 		if err := errors.Join(s.markRead(r, room), s.announce(ctx, r), ctx.Err()); err != nil {
 			return false, err

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/pins"
@@ -73,6 +72,9 @@ func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, er
 		if w.seq > before {
 			w.changed[in.Messages[i].Room] = true
 		}
+	}
+	if !in.More {
+		s.indexes = nil
 	}
 	if in.Run == 0 {
 		return outcomes, nil
@@ -142,11 +144,16 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 	}
 	stored, ok := now[m.Ref.Nonce]
 	if !ok {
+		retimed, err := w.retimed(m)
+		if err != nil {
+			return o, err
+		}
+		m.Aliases = append(m.Aliases, retimed...)
 		if alias, err := w.alias(m); err != nil {
 			return o, err
 		} else if alias != nil {
 			stranded := len(alias.Files) == 0 && !alias.Deleted
-			return w.decorate(m, alias, outcome{Message: present, Stranded: stranded, OtherZone: inOtherZone(alias, m.Ref.At), Lacks: make([]bool, len(m.Files))})
+			return w.decorate(m, alias, outcome{Message: present, Stranded: stranded, OtherZone: hasOtherTime(m, alias), Lacks: make([]bool, len(m.Files))})
 		}
 	}
 	// The first reply to a root that is missing takes its place, which keeps the thread together.
@@ -177,9 +184,10 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 	return w.decorate(m, stored, o)
 }
 
-// inOtherZone reports whether the time of a stored message differs from at by no more than a zone's offset can.
-func inOtherZone(stored *engine.Message, at engine.Time) bool {
-	return !stored.Deleted && stored.At != at && stored.At.Std().Sub(at.Std()).Abs() < 24*time.Hour
+// hasOtherTime reports whether the stored copy of a row has another time. The aliases of other formats are
+// other messages, with times of their own.
+func hasOtherTime(m *message, stored *engine.Message) bool {
+	return m.Row.ID != "" && !stored.Deleted && stored.At != m.Ref.At
 }
 
 // decorate adds the reactions and the pin of a message.
@@ -311,6 +319,9 @@ func (w *batchWriter) parent(m *message) (reply engine.Posted, missing bool, err
 	parent, err := w.earlier(m, m.OtherParent)
 	if parent == nil && err == nil {
 		parent, err = w.earlier(m, m.Parent)
+	}
+	if parent == nil && err == nil {
+		parent, err = w.retimedParent(m)
 	}
 	if parent == nil || err != nil {
 		return reply, m.Parent != ref{}, err

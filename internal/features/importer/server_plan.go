@@ -77,6 +77,7 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	if _, err := email.MailerOf(s.Engine); err != nil && in.Mail {
 		return plan{}, err
 	}
+	s.indexes = nil
 	p, err := s.decide(ctx, in, false)
 	for err == nil && len(p.closing) > 0 && !in.DryRun {
 		if err = s.closeRooms(ctx, p.closing); err == nil {

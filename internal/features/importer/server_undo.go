@@ -58,6 +58,7 @@ const (
 )
 
 func (s *Server) beginUndo(ctx context.Context, in planRequest) (plan, error) {
+	s.indexes = nil
 	p, err := s.decide(ctx, in, true)
 	if err != nil {
 		return plan{}, err
@@ -121,7 +122,17 @@ func (u *undo) commit() error { return u.write(&u.log, len(u.events)) }
 // find notes where some messages of the export are.
 func (u *undo) find(_ context.Context, in undoRequest) (bool, error) {
 	w := u.newBatchWriter(len(in.Messages))
+	var copies []message
 	for _, m := range in.Messages {
+		refs, err := u.retimed(&m)
+		if err != nil {
+			return false, err
+		}
+		for _, r := range refs {
+			copies = append(copies, message{Ref: r, Room: m.Room})
+		}
+	}
+	for _, m := range append(in.Messages, copies...) {
 		now, err := w.at(m.Room, m.Ref.At)
 		if err != nil {
 			return false, err
@@ -149,6 +160,7 @@ func (s *Server) isHeld(room engine.ID) (bool, error) {
 
 // clear removes the messages that find has noted in a room, or the whole room if nothing else is in it.
 func (u *undo) clear(ctx context.Context, in undoRequest) (bool, error) {
+	u.indexes = nil
 	planned := u.plan.Rooms[in.Room]
 	id := planned.ID
 	if _, err := u.Store.Room(id); err != nil || u.rooms[id] != nil {

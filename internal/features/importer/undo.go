@@ -52,7 +52,7 @@ func (x *Export) Undo(ctx context.Context, node Node, dryRun bool) (Undone, erro
 	some, done := undoRequest{Run: p.Run}, uint64(0)
 	err = x.spool.each(func(m *record.Message) (err error) {
 		if room := p.Rooms[m.Room]; !room.New && !room.ID.IsZero() {
-			some.Messages = append(some.Messages, message{Ref: refOf(m.Ref), Room: room.ID})
+			some.Messages = append(some.Messages, message{Ref: refOf(m.Ref), Room: room.ID, Row: rowKeysOf(m)})
 			if !m.StandIn { // its aliases are other messages
 				for _, alias := range m.Aliases {
 					some.Messages = append(some.Messages, message{Ref: refOf(alias), Room: room.ID})

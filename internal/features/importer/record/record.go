@@ -164,6 +164,8 @@ type Message struct {
 
 	Title   string // of the thread that it begins; also the first line of Text
 	StandIn bool   // the reader has made it for a thread whose first message is missing
+	// UniqueKey says that Key alone identifies it in its room, so another export may give it another Time.
+	UniqueKey bool
 	// Aliases are what other imports may have stored in its place. If one is there, the message is too.
 	Aliases []Ref
 	// OtherParent replaces Parent if it is there.

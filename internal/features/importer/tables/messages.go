@@ -62,7 +62,7 @@ func (r *reader) content(w *row) (record.Message, error) {
 	id := w.id("id")
 	m := record.Message{
 		Place: w.place, Ref: refOf(id, sent.at), Aliases: earlierRefs(id, w.misread("id", id), sent), Author: cmp.Or(reference(w, "user_id", r.users), nobody),
-		Text: record.Plain(w.text("body")), Data: dataOf(w), Edited: w.flag("edited", false),
+		Text: record.Plain(w.text("body")), Data: dataOf(w), Edited: w.flag("edited", false), UniqueKey: true,
 	}
 	m.Order, err = strconv.ParseInt(id, 10, 64)
 	if err != nil {

@@ -35,7 +35,7 @@ const BadValue = "has a value that cannot be read"
 type Options struct {
 	Null        string         // the unquoted word for NULL in CSV, or NullNone
 	Escapes     string         // EscapesBackslash or EscapesNone
-	Zone        *time.Location // of the times that have none
+	Zone        *time.Location // of the times that have none; without it, they end the reading
 	VerbatimIDs bool           // ObjectId(...) and the like are part of an id
 
 	// Files has the attachments, and lets no path out. It must not have the tables, which a message could then attach.
@@ -76,7 +76,7 @@ type reader struct {
 	hexUUIDs                    int                     // those of them without hyphens
 	hasMembers                  bool                    // the rooms have that column
 	hasText, hasEmpty           bool                    // a message had a text, or neither a text nor a file
-	anonymous, zoneless         bool                    // a message had no author, or no time zone
+	anonymous                   bool                    // a message had no author
 	repeatedTimes, skippedTimes tally                   // by a change of the clocks in Zone
 	lostFiles                   tally                   // local files that Files lacks
 	foundFile                   bool                    // Files had an attachment

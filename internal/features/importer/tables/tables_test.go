@@ -112,7 +112,7 @@ var faults = [][3]string{
 	{"messages.csv", header + "1,7,1,a,b,1600000000", "stop messages.csv:2: the header has 5 columns, and this row has 6"},
 	{"messages.csv", header + "1,7,1,hi,", "skip messages.csv:2: column created_at"},
 	{"messages.csv", header + "1,8,1,hi,1600000000", "skip messages.csv:2: 8"},
-	{"messages.csv", header + "1,7,1,hi,2024-05-17 09:30:00", "warn messages.csv:2: column created_at: times without a zone"},
+	{"messages.csv", header + "1,7,1,hi,2024-05-17 09:30:00", `stop messages.csv:2: column created_at: "2024-05-17 09:30:00" has no time zone: add --time-zone`},
 	{"messages.csv", "reply_to," + header + "1,2,7,1,hi,1600000000", "stop messages.csv:2: column reply_to: it needs"},
 }
 

@@ -15,9 +15,6 @@ type moment struct {
 	asUTC time.Time // the reading without Options.Zone, which an earlier import may have used
 }
 
-// maxOffset is how far the easternmost zone is ahead of UTC.
-const maxOffset = 14 * time.Hour
-
 const zeroDate = "0000-00-00" // MySQL's, for a missing or invalid date
 
 // time returns an error only if all times of the file are wrong.
@@ -40,12 +37,8 @@ func (r *reader) time(w *row, column string) (moment, error) {
 		}
 		return moment{local.UTC(), at}, nil
 	}
-	if ahead := time.Until(at); ahead > 0 && ahead <= maxOffset && !r.Undo {
-		return moment{}, fmt.Errorf("%s: column %s: %q has no time zone, and as UTC it is in the future: add --time-zone with the zone of the database, such as Europe/Berlin", w.place, column, text)
-	}
-	if !r.zoneless {
-		r.zoneless = true
-		r.warn(fmt.Sprintf("%s: column %s: times without a zone, such as %q, are read as UTC. If they are local times, add --time-zone", w.place, column, text))
+	if !r.Undo { // an undo finds messages in any zone
+		return moment{}, fmt.Errorf("%s: column %s: %q has no time zone: add --time-zone with the zone in which the database wrote it, such as UTC or Europe/Berlin", w.place, column, text)
 	}
 	return moment{at, at}, nil
 }
