@@ -51,6 +51,10 @@ type Claims struct {
 	Family ID  `json:"family,omitzero"`
 	Serial int `json:"serial,omitempty"`
 
+	// Link and Password are the ID of a password link and the hash that it will set, in the ticket for its second step.
+	Link     ID     `json:"link,omitzero"`
+	Password string `json:"password,omitempty"`
+
 	issuer Origin
 }
 

@@ -10,7 +10,7 @@ import (
 // registration is a new account.
 type registration struct {
 	Username    string `json:"username" schema:"Name"`
-	Password    string `json:"password" schema:"minLength=8,maxLength=256"` // 8 to 256 bytes
+	Password    string `json:"password" schema:"minLength=8,maxLength=256"`
 	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
 	Invite      string `json:"invite,omitempty"` // required where registration is by invite
 }
@@ -53,8 +53,8 @@ func (s *server) logout(r *request) (reply, error) {
 
 // newPassword is a new password.
 type newPassword struct {
-	Token    string `json:"token"`                                       // from a link that an administrator has made
-	Password string `json:"password" schema:"minLength=8,maxLength=256"` // 8 to 256 bytes
+	Token    string `json:"token"` // from a link that an administrator has made
+	Password string `json:"password" schema:"minLength=8,maxLength=256"`
 }
 
 func (s *server) setPassword(r *request, b newPassword) (reply, error) {

@@ -43,18 +43,21 @@ type finishedSignIn struct {
 	RecoveryCodes []string `json:"recovery_codes,omitempty"` // if the step has added a factor; no later call returns them
 }
 
-func (s *server) ticketCall(r *request, ticket string) (*feature.Call, error) {
+func (s *server) ticketCall(r *request, ticket string) (*feature.Call, accounts.Ticket, error) {
 	if c, err := cookie.Find(r.Request, ticketCookie); err == nil && ticket == "" {
 		if ticket = c.Value; !sameOrigin(r.Request) {
-			return nil, errForeignOrigin
+			return nil, accounts.Ticket{}, errForeignOrigin
 		}
 	}
-	who, err := accounts.OpenTicket(r.Context(), s.engine, ticket)
-	return &feature.Call{Engine: s.engine, Who: who, Client: r}, err
+	opened, err := accounts.OpenTicket(r.Context(), s.engine, ticket)
+	if err != nil {
+		return nil, accounts.Ticket{}, err
+	}
+	return &feature.Call{Engine: s.engine, Who: opened.Who, Client: r}, opened, nil
 }
 
 func (s *server) beginSecondStep(r *request, b signInTicket) (reply, error) {
-	call, err := s.ticketCall(r, b.Ticket)
+	call, _, err := s.ticketCall(r, b.Ticket)
 	if err != nil {
 		return reply{}, err
 	}
@@ -63,12 +66,12 @@ func (s *server) beginSecondStep(r *request, b signInTicket) (reply, error) {
 }
 
 func (s *server) finishSecondStep(r *request, b secondStep) (reply, error) {
-	call, err := s.ticketCall(r, b.Ticket)
+	call, ticket, err := s.ticketCall(r, b.Ticket)
 	if err != nil {
 		return reply{}, err
 	}
 	var u engine.User
-	codes, err := twofactor.FinishSignIn(r.Context(), call, b.NewFactor)
+	codes, err := twofactor.FinishSignIn(r.Context(), call, ticket, b.NewFactor)
 	if err == nil {
 		u, err = s.engine.Store().User(call.Who.User)
 	}

@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -133,5 +134,5 @@ func updateUser(b *engine.Batch, user engine.ID, p engine.UserUpdated) (err erro
 
 // PasswordMatches checks a password against a stored hash.
 func PasswordMatches(e *engine.Engine, password, phc string) bool {
-	return len(password) <= maxPasswordLen && e.Passwords().Check(password, strings.TrimPrefix(phc, guardPrefix))
+	return utf8.RuneCountInString(password) <= maxPasswordLen && e.Passwords().Check(password, strings.TrimPrefix(phc, guardPrefix))
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
 // Every way to sign in calls NewSession and then Issue. For a user who has or needs a second factor,
@@ -13,6 +14,9 @@ import (
 
 const (
 	useTicket engine.TokenUse = "second-step"
+	// useLinkTicket is a ticket that also sets a password. It has a use of its own, so that a node
+	// which would drop the password refuses it.
+	useLinkTicket engine.TokenUse = "second-step-password"
 
 	// TicketLifetime is how long a user has for the second step of a sign-in.
 	TicketLifetime = 10 * time.Minute
@@ -54,35 +58,77 @@ func uncheckedSession(e *engine.Engine, user, token engine.ID) engine.Claims {
 func Issue(e *engine.Engine, session engine.Claims) (string, error) {
 	session.At = e.Store().Position().Seq(e.Signer().Origin)
 	token := e.SignToken(session)
-	if session.Use == useTicket {
+	if session.Use == useTicket || session.Use == useLinkTicket {
 		return "", &SecondStepError{token}
 	}
 	return token, nil
 }
 
-// OpenTicket returns the user who has passed the first step of a sign-in. The identity grants nothing
-// but the second step.
-func OpenTicket(ctx context.Context, e *engine.Engine, ticket string) (*engine.Identity, error) {
-	c, err := e.AwaitToken(ctx, ticket, useTicket)
-	if err == nil {
-		err = e.AwaitUser(ctx, c)
-	}
-	if err == nil {
-		err = e.CheckIdentity(c.Identity())
-	}
+// Ticket proves the first step of a sign-in.
+type Ticket struct {
+	Who *engine.Identity // grants nothing but the second step
+
+	link     engine.Claims // the password link of the first step, if password is set
+	password string        // the hash that the second step stores; empty: none
+}
+
+// OpenTicket verifies a ticket.
+func OpenTicket(ctx context.Context, e *engine.Engine, ticket string) (Ticket, error) {
+	t, err := openTicket(ctx, e, ticket)
 	if errors.Is(engine.HideTokenError(err), engine.ErrUnauthorized) {
-		err = ErrTicket
+		return Ticket{}, ErrTicket
+	}
+	return t, err
+}
+
+func openTicket(ctx context.Context, e *engine.Engine, ticket string) (Ticket, error) {
+	c, err := e.AwaitToken(ctx, ticket, useTicket)
+	if errors.Is(err, engine.ErrToken) {
+		c, err = e.AwaitToken(ctx, ticket, useLinkTicket)
 	}
 	if err != nil {
-		return nil, err
+		return Ticket{}, err
 	}
-	return c.Identity(), nil
+	if err := e.AwaitUser(ctx, c); err != nil {
+		return Ticket{}, err
+	}
+	who := c.Identity()
+	if err := e.CheckIdentity(who); err != nil {
+		return Ticket{}, err
+	}
+	if c.Use == useTicket {
+		return Ticket{Who: who}, nil
+	}
+	link := engine.Claims{ID: c.Link, User: c.User, By: c.By, File: c.File}
+	if err := checkLink(e, e.Store(), link); err != nil {
+		return Ticket{}, err
+	}
+	return Ticket{Who: who, link: link, password: c.Password}, nil
 }
 
 // RedeemTicket exchanges a ticket for a session. The caller has checked the second factor. If that is the
-// user's first, all their other tokens end.
-func RedeemTicket(ctx context.Context, e *engine.Engine, ticket *engine.Identity, agent string, first bool) (string, engine.Receipt, error) {
-	return exchange(ctx, e, ticket, agent, first, e.Now().Add(e.Config().TokenLifetime))
+// user's first, or the ticket sets a password, all their other tokens end.
+func RedeemTicket(ctx context.Context, e *engine.Engine, t Ticket, agent string, first bool) (string, engine.Receipt, error) {
+	if t.password == "" {
+		return exchange(ctx, e, t.Who, agent, first, e.Now().Add(e.Config().TokenLifetime))
+	}
+	defer email.Watch(ctx, e, t.Who.User, passwordWay)()
+	var session engine.Claims
+	receipt, err := e.Write(ctx, func(b *engine.Batch) error {
+		if err := checkLink(e, b.Tx, t.link); err != nil {
+			return err
+		}
+		if err := spendLink(b, t.link, t.password); err != nil {
+			return err
+		}
+		session = uncheckedSession(e, t.Who.User, b.Id(b.Stamp()))
+		return AddSignIn(e, b, &session, agent)
+	})
+	if err != nil {
+		return "", engine.Receipt{}, err
+	}
+	token, err := Issue(e, session)
+	return token, receipt, err
 }
 
 // RenewSession ends all tokens of the caller, who has given fresh proof, and returns one for the rest of

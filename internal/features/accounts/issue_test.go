@@ -13,7 +13,7 @@ import (
 // TestEveryWayInAsksForTheFactor of engine/api.
 func TestSessionsHaveOneSource(t *testing.T) {
 	want := map[string]string{
-		"accounts/issue.go":   "uncheckedSession( uncheckedSession( UseSession uncheckedSession(",
+		"accounts/issue.go":   "uncheckedSession( uncheckedSession( UseSession uncheckedSession( uncheckedSession(",
 		"accounts/login.go":   "uncheckedSession(",     // a new password, after mayRenew
 		"accounts/tokens.go":  "uncheckedSession(",     // bots
 		"renewal/renewal.go":  "UseSession",            // the same session, for longer

@@ -136,7 +136,7 @@ func showAccount(_ context.Context, c *feature.Call, _ feature.None) (engine.Acc
 //schema:requiredAny=username|sub
 type newAccount struct {
 	Username    string `json:"username,omitempty" schema:"Name"`
-	Password    string `json:"password,omitempty" schema:"maxLength=256"` // 8 to 256 bytes; without one the account has no sign-in by password
+	Password    string `json:"password,omitempty" schema:"maxLength=256"` // at least 8 characters; without one the account has no sign-in by password
 	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
 	Role        string `json:"role,omitempty" schema:"enum=admin|user|guest,default=user"`
 	Bot         bool   `json:"bot,omitempty"` // it belongs to a program

@@ -64,7 +64,8 @@ func signLink(e *engine.Engine, who *engine.Identity, user engine.ID, lifetime t
 }
 
 // SetPassword sets a new password by a PasswordLink, ends all sessions of the user, and signs them
-// in. agent is the program that signs in (see SignIn).
+// in. agent is the program that signs in (see SignIn). For a user who has or needs a second factor it
+// changes nothing, and returns a *SecondStepError: RedeemTicket then sets the password.
 func SetPassword(ctx context.Context, e *engine.Engine, link, password, agent string) (u engine.User, token string, r engine.Receipt, err error) {
 	c, err := openLink(ctx, e, link)
 	if err == nil {
@@ -83,10 +84,15 @@ func SetPassword(ctx context.Context, e *engine.Engine, link, password, agent st
 		if err := checkLink(e, b.Tx, c); err != nil {
 			return err
 		}
-		if err := verifyLinkAddress(b, c); err != nil {
+		needed, err := needsSecondStep(b.Tx, c.User)
+		if err != nil {
 			return err
 		}
-		if err := updateUser(b, c.User, engine.UserUpdated{Password: &phc}); err != nil {
+		if needed {
+			session = linkTicket(e, c, phc)
+			return nil
+		}
+		if err := spendLink(b, c, phc); err != nil {
 			return err
 		}
 		if session, err = NewSession(e, b.Tx, c.User, b.Id(b.Stamp())); err != nil {
@@ -102,6 +108,24 @@ func SetPassword(ctx context.Context, e *engine.Engine, link, password, agent st
 	}
 	token, err = Issue(e, session)
 	return u, token, r, err
+}
+
+// linkTicket returns the claims of the ticket for a link's second step. The ticket carries the new
+// password's hash, so the holder of a link alone stores nothing. Only the client that sent the password
+// receives it.
+func linkTicket(e *engine.Engine, link engine.Claims, phc string) engine.Claims {
+	return engine.Claims{
+		ID: e.TokenID(), Use: useLinkTicket, User: link.User, Expires: e.Now().Add(TicketLifetime).UTC(),
+		Link: link.ID, By: link.By, File: link.File, Password: phc,
+	}
+}
+
+// spendLink stores the password of a link that checkLink has accepted.
+func spendLink(b *engine.Batch, link engine.Claims, phc string) error {
+	if err := verifyLinkAddress(b, link); err != nil {
+		return err
+	}
+	return updateUser(b, link.User, engine.UserUpdated{Password: &phc})
 }
 
 // UserOfLink returns the user whose password a valid link sets.

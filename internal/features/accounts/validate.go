@@ -3,14 +3,17 @@ package accounts
 import (
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/lib/password"
 )
 
-// maxPasswordLen is the most bytes of a password.
-const maxPasswordLen = 256
-
-const minPasswordLen = 8
+// The length of a new password, in characters. A sign-in accepts a shorter one.
+const (
+	minPasswordLen = 8
+	maxPasswordLen = 256
+)
 
 // nameAsTyped returns the normal username and the display name of a new account. Without a
 // display name, people are shown as they typed their username.
@@ -34,10 +37,10 @@ func checkDisplayName(s string) error {
 // checkPassword returns why a text cannot be a new password, or nil.
 func checkPassword(s string) error {
 	switch {
-	case len(s) < minPasswordLen:
+	case utf8.RuneCountInString(s) > maxPasswordLen:
+		return engine.InvalidField("password", "too_long", fmt.Sprintf("a password may have at most %d characters", maxPasswordLen))
+	case password.Length(s) < minPasswordLen:
 		return engine.InvalidField("password", "too_short", fmt.Sprintf("a password needs at least %d characters", minPasswordLen))
-	case len(s) > maxPasswordLen:
-		return engine.InvalidField("password", "too_long", fmt.Sprintf("a password may have at most %d bytes", maxPasswordLen))
 	}
 	return nil
 }

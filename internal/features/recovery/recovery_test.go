@@ -231,7 +231,15 @@ func TestOwnerLearnsOfEachChange(t *testing.T) {
 	cancel()
 	_, _, _, _ = accounts.UpdateMe(hungUp, x.Engine, x.Ann, accounts.ProfileChange{Password: new("the thief's"), CurrentPassword: "password-ann"})
 	told("password")
-	_, _, _, _ = accounts.SetPassword(ctx, x.Engine, x.resetLink("ann@example.org"), "the owner's", "")
+	_, _, _, err = accounts.SetPassword(ctx, x.Engine, x.resetLink("ann@example.org"), "the owner's", "")
+	next, ok := errors.AsType[*accounts.SecondStepError](err)
+	if !ok {
+		t.Fatalf("the link asks for no second factor: %v", err)
+	}
+	opened, err := accounts.OpenTicket(ctx, x.Engine, next.Ticket)
+	x.Must(err)
+	_, _, err = accounts.RedeemTicket(ctx, x.Engine, opened, "", false)
+	x.Must(err)
 	told("password")
 	for _, step := range [][3]string{
 		{"adminResetFactors", "", factors}, {"adminLinkProvider", identity, "single sign-on"}, {"adminUnlinkProvider", "", "single sign-on"},

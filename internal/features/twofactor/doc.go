@@ -6,7 +6,8 @@
 // A password, a password link, a registration with or without an invitation, and the identity provider
 // all end in accounts.NewSession. For a user who has or needs a factor, that returns a ticket, which no
 // route or socket accepts. This package exchanges the ticket for a session when the user proves a factor
-// or, if they have none, adds one. A change of the password renews a session, so it needs fresh proof.
+// or, if they have none, adds one. Only then does a password link set its password.
+// A change of the password renews a session, so it needs fresh proof.
 // Sockets and signed URLs only use sessions, and nothing refreshes one. Tokens of bots and of another
 // backend have no second step.
 //

@@ -88,8 +88,8 @@ func SignInChallenge(ctx context.Context, c *feature.Call) (FactorChallenge, err
 }
 
 // FinishSignIn checks the second step, and sets c.Session. A user without a factor adds one, and gets
-// recovery codes.
-func FinishSignIn(ctx context.Context, c *feature.Call, in NewFactor) (recovery []string, err error) {
+// recovery codes. The caller is the ticket's user.
+func FinishSignIn(ctx context.Context, c *feature.Call, ticket accounts.Ticket, in NewFactor) (recovery []string, err error) {
 	a, err := current(ctx, c)
 	if err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func FinishSignIn(ctx context.Context, c *feature.Call, in NewFactor) (recovery 
 		err = a.prove(ctx, c, IdentityProof{Code: in.Code, Passkey: in.Passkey})
 	}
 	if err == nil {
-		c.Session, c.Receipt, err = accounts.RedeemTicket(context.WithoutCancel(ctx), c.Engine, c.Who, c.Client.UserAgent(), first)
+		c.Session, c.Receipt, err = accounts.RedeemTicket(context.WithoutCancel(ctx), c.Engine, ticket, c.Client.UserAgent(), first)
 	}
 	return recovery, err
 }

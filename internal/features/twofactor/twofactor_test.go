@@ -65,13 +65,13 @@ func (s *site) operator() *feature.Call {
 func (s *site) firstStep(at host) (*feature.Call, FactorChallenge) {
 	_, _, err := accounts.Login(s.ctx, s.Engine, "ann", "password-ann", "")
 	next, _ := errors.AsType[*accounts.SecondStepError](err)
-	c := &feature.Call{Engine: s.Engine, Who: must(accounts.OpenTicket(s.ctx, s.Engine, next.Ticket)), Client: at}
+	c := &feature.Call{Engine: s.Engine, Who: must(accounts.OpenTicket(s.ctx, s.Engine, next.Ticket)).Who, Client: at}
 	return c, must(SignInChallenge(s.ctx, c))
 }
 
 func (s *site) signIn(in NewFactor) ([]string, error) {
 	c, _ := s.firstStep(home)
-	return FinishSignIn(s.ctx, c, in)
+	return FinishSignIn(s.ctx, c, accounts.Ticket{Who: c.Who}, in)
 }
 
 // respond is an authenticator whose key follows from a seed. kind is create or get.
@@ -96,7 +96,7 @@ func respond(seed byte, at host, kind, options string) string {
 func (s *site) addPasskey() (response string) {
 	c, challenge := s.firstStep(home)
 	response = respond(1, home, "create", challenge.Setup.Passkey)
-	must(FinishSignIn(s.ctx, c, NewFactor{Passkey: response}))
+	must(FinishSignIn(s.ctx, c, accounts.Ticket{Who: c.Who}, NewFactor{Passkey: response}))
 	return response
 }
 

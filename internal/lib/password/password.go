@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 	"sync/atomic"
+	"unicode/utf8"
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/secure/precis"
@@ -64,6 +65,10 @@ func prepare(password string) string {
 	}
 	return password
 }
+
+// Length returns the number of characters that Hash hashes. A letter and its accent count as one
+// where Unicode composes them.
+func Length(password string) int { return utf8.RuneCountInString(prepare(password)) }
 
 // Hash returns the PHC string of a password, with a new salt.
 func (p *Hasher) Hash(password string) (string, error) {

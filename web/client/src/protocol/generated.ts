@@ -1766,7 +1766,7 @@ export interface NewAccount {
   /** It belongs to a program */
   bot?: boolean;
   display_name?: string;
-  /** 8 to 256 bytes; without one the account has no sign-in by password */
+  /** At least 8 characters; without one the account has no sign-in by password */
   password?: string;
   role?: "admin" | "user" | "guest";
   /** The sub claim of the JWTs that sign in to the account, which then needs no username. Repeating the request changes nothing */
@@ -1935,7 +1935,6 @@ export interface NewOutgoingWebhook {
 export interface NewPassword {
   /** From a link that an administrator has made */
   token: string;
-  /** 8 to 256 bytes */
   password: string;
 }
 
@@ -2639,7 +2638,6 @@ export interface RecentStats {
 /** A new account */
 export interface Registration {
   username: string;
-  /** 8 to 256 bytes */
   password: string;
   display_name?: string;
   /** Required where registration is by invite */
