@@ -151,7 +151,12 @@ func TestI9Administration(t *testing.T) {
 func TestI9Barred(t *testing.T) {
 	t.Parallel()
 	external := func(token string) (engine.ExternalUser, error) {
-		return engine.ExternalUser{Username: token, Rooms: []string{"hall"}}, nil
+		subject, newer := strings.CutSuffix(token, " newer")
+		user := engine.ExternalUser{Username: subject, Rooms: []string{"hall"}}
+		if newer {
+			user.Issued = time.Now().Add(time.Second)
+		}
+		return user, nil
 	}
 	with := func(c *engine.Config) { c.External = external }
 	n, far := openNode(t, with), openNode(t, with)
@@ -258,8 +263,11 @@ func TestI9Barred(t *testing.T) {
 				if _, err := node.Authenticate(bg, token); engine.AsError(err).Code != engine.CodeUnauthorized {
 					t.Errorf("I9: node %d accepts a token from before: %v", i, err)
 				}
-				if _, err := node.Authenticate(bg, "jwt-"+name); err != nil {
-					t.Errorf("node %d refuses the token of another backend: %v", i, err)
+				if _, err := node.Authenticate(bg, "jwt-"+name); engine.AsError(err).Code != engine.CodeUnauthorized {
+					t.Errorf("I9: node %d accepts another backend's token from before: %v", i, err)
+				}
+				if _, err := node.Authenticate(bg, "jwt-"+name+" newer"); err != nil {
+					t.Errorf("node %d refuses a new token of another backend: %v", i, err)
 				}
 			}
 			if _, token, err = accounts.Login(bg, n.Engine, "u-"+name, "password-u-"+name, ""); err != nil {

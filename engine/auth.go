@@ -20,20 +20,34 @@ type Identity struct {
 	rate      float64 // the token's own limit, in requests a second; zero: the account's applies
 	grant     *grant  // the token, if it is another backend's
 	postponed bool    // the node could not catch up, so it may not have applied the token's claims
-	issued    Time    // of a token of another backend; zero: unknown
+	issued    Time    // of a token of another backend, see issueTime; zero without a token
 
 	scope *TokenScope
 	reads func(room ID) error // see GrantReads
 }
 
 // issuedBefore reports whether the token is older than an event. It is false for tokens of
-// another backend, which SessionEnds ends.
+// another backend, which RevokedUpTo ends.
 func (i *Identity) issuedBefore(version ID) bool {
 	return !i.Token.IsZero() && i.Token.Compare(version) < 0
 }
 
 // SessionEnds holds the time up to which a user's tokens of another backend are revoked.
 var SessionEnds = RecordType[Time]{Name: "user.sessions-ended" + RecordMaximum, Owner: lifecycle.User}
+
+// RevokedUpTo returns the time up to which a user's tokens of another backend are revoked, or zero. Besides
+// SessionEnds, every event that ends all of klatch's own tokens counts, such as that of a ban.
+func RevokedUpTo(in Reader, user ID) (Time, error) {
+	_, changed, err := in.Credentials(user)
+	if err != nil {
+		return 0, IgnoreNotFound(err)
+	}
+	ended, _, err := SessionEnds.GetOf(in, user, "")
+	if err != nil {
+		return 0, err
+	}
+	return max(ended, changed.Time()), nil
+}
 
 // SoleSession ends all tokens of a user that are older than Since, except one.
 type SoleSession struct {
@@ -115,7 +129,7 @@ func (e *Engine) CheckIdentity(who *Identity) error {
 		if err := e.CheckAccount(who.User); err != nil || who.issued == 0 {
 			return IgnoreNotFound(err) // a user of another backend may be new here
 		}
-		ended, _, err := SessionEnds.GetOf(e.store, who.User, "")
+		ended, err := RevokedUpTo(e.store, who.User)
 		if who.issued <= ended {
 			return ErrUnauthorized
 		}

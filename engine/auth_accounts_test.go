@@ -230,7 +230,8 @@ func TestI9PasswordRaces(t *testing.T) {
 	}
 }
 
-func TestPasswordsDoNotEndForeignTokens(t *testing.T) {
+// A node of any release ends a user's tokens by an event with a password.
+func TestPasswordOfPeerEndsForeignTokens(t *testing.T) {
 	t.Parallel()
 	n := openNode(t, external("club"))
 	zed := n.foreigner("zed")
@@ -245,7 +246,8 @@ func TestPasswordsDoNotEndForeignTokens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if z.code != 0 {
-		t.Errorf("the session was closed with %d", z.code)
+	z.awaitClose(engine.CloseReplaced)
+	if !n.Refuses(zed) {
+		t.Error("the token is still valid")
 	}
 }

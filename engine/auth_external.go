@@ -28,7 +28,7 @@ type ExternalUser struct {
 	Issued time.Time
 }
 
-// grant is a verified token of another backend. Only compared changes.
+// grant is a verified token of another backend. Only compared and estimate change.
 type grant struct {
 	ExternalUser
 	user     ID
@@ -36,7 +36,8 @@ type grant struct {
 	claims   []roomClaim
 	username string // see usernameOfToken
 
-	compared atomic.Bool // the node has caught up with its peers since it first saw the token
+	compared atomic.Bool  // the node has caught up with its peers since it first saw the token
+	estimate atomic.Int64 // the Time of issue of a token that has only an expiry; zero: not yet known
 }
 
 // recentToken is the age up to which a token may name rooms that have not reached every node.
@@ -67,8 +68,8 @@ func (e *Engine) external(ctx context.Context, token string) (*Identity, error) 
 	if err != nil {
 		return nil, err
 	}
-	who := &Identity{User: g.user, Expires: g.Expires, grant: g, issued: g.issued()}
-	if err := e.CheckIdentity(who); err != nil {
+	who := &Identity{User: g.user, Expires: g.Expires, grant: g}
+	if err := e.checkGrant(ctx, who); err != nil {
 		return nil, err
 	}
 	if pending, err := e.grantPending(g, true); err != nil || !pending && !e.mayBeAhead(g) {
@@ -78,7 +79,7 @@ func (e *Engine) external(ctx context.Context, token string) (*Identity, error) 
 	current := e.CatchUp(ctx)
 	who.postponed = !current
 	g.compared.Store(true)
-	if err := e.CheckIdentity(who); err != nil {
+	if err := e.checkGrant(ctx, who); err != nil {
 		return nil, err
 	}
 	if pending, err := e.grantPending(g, current); err != nil || !pending {
@@ -86,6 +87,23 @@ func (e *Engine) external(ctx context.Context, token string) (*Identity, error) 
 	}
 	_, err = e.Write(ctx, func(b *Batch) error { return e.provision(b, g, current) })
 	return who, err
+}
+
+// checkGrant sets when an identity's token was issued, and checks the identity.
+func (e *Engine) checkGrant(ctx context.Context, who *Identity) error {
+	issued, err := e.issueTime(ctx, who.grant)
+	if err != nil {
+		return err
+	}
+	who.issued = issued
+	err = e.CheckIdentity(who)
+	if !errors.Is(err, ErrUnauthorized) || !who.grant.Issued.IsZero() || e.CheckAccount(who.User) != nil {
+		return err
+	}
+	if e.refused.due(e.now()) {
+		e.log.Info("the token of another backend was refused", "user", who.User, "err", errUndated)
+	}
+	return errUndated
 }
 
 func whoUnless(who *Identity, err error) (*Identity, error) {
@@ -106,7 +124,7 @@ func (e *Engine) FirstSight(token string) bool {
 		return false
 	}
 	pending, err := e.grantPending(g, true)
-	return err == nil && (pending || e.mayBeAhead(g))
+	return err == nil && (pending || e.mayBeAhead(g) || e.lifetimePending(g))
 }
 
 // grantOf returns what the token of another backend says, if the token is valid.
@@ -236,6 +254,9 @@ func (e *Engine) provision(b *Batch, g *grant, current bool) error {
 		}
 		if err == nil && g.DisplayName != "" {
 			err = b.namedByToken(g, nameSource{})
+		}
+		if err == nil && g.needsEstimate() {
+			err = b.noteLifetime(g, g.lifetimeLeft(e.now()))
 		}
 	} else if err == nil {
 		if err = b.renameByToken(g, u); err == nil && g.replacesNeutral(u) {

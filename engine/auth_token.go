@@ -45,7 +45,7 @@ type Claims struct {
 	GuestRooms []ID        `json:"-"` // an invite that makes guests of these rooms
 	SecondStep bool        `json:"-"` // a password link whose user has or needs a second factor
 
-	Issued int64 `json:"issued,omitempty"` // of a file token without ID: the Time that SessionEnds is compared with
+	Issued int64 `json:"issued,omitempty"` // of a file token without ID: the Time that RevokedUpTo is compared with
 
 	// Family names the tokens that descend from one authorization code of OAuth, and Serial counts its refresh tokens.
 	Family ID  `json:"family,omitzero"`

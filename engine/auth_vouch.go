@@ -45,7 +45,7 @@ func IsOwnToken(token string) bool {
 // The caller has authenticated the user, and must not give the token to a client. x counts as issued
 // now: its display name and rooms replace those of older tokens.
 func (e *Engine) Vouch(x ExternalUser) (string, error) {
-	ended, _, err := SessionEnds.GetOf(e.store, UserOfSubject(x.Username), "")
+	ended, err := RevokedUpTo(e.store, UserOfSubject(x.Username))
 	if err != nil {
 		return "", err
 	}

@@ -56,7 +56,7 @@ type entry struct {
 type revocation struct {
 	user, token, before ID
 	sole                SoleSession
-	issued              Time   // see SessionEnds
+	issued              Time   // see RevokedUpTo
 	all                 string // why; "": not all
 }
 

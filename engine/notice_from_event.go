@@ -59,7 +59,7 @@ func (e *Engine) entry(c committed) *entry {
 		}
 	case *UserUpdated:
 		if p.Password != nil {
-			en.revoke = &revocation{user: c.User, before: c.ID()}
+			en.revoke = &revocation{user: c.User, before: c.ID(), issued: c.ID().Time()}
 		}
 		if p.DisplayName != nil || p.Username != nil || p.Admin != nil {
 			e.presence.renamed(c.User)

@@ -40,7 +40,7 @@ func SignFiles(e *engine.Engine, who *engine.Identity, files []string, lifetime 
 	signed := FileTokens{Tokens: make([]string, len(files)), Expires: engine.Time(expires.UnixMilli())}
 	claims := engine.Claims{ID: who.Token, Use: engine.UseFile, User: who.User, Expires: expires.UTC(), Scope: engine.ScopeOf(who)}
 	if who.Token.IsZero() { // valid until the user's sessions are next ended, and the same for each of their JWTs
-		ended, _, _ := engine.SessionEnds.GetOf(e.Store(), who.User, "") // after an error the tokens may be refused
+		ended, _ := engine.RevokedUpTo(e.Store(), who.User) // after an error the tokens may be refused
 		claims.Issued = int64(ended) + 1
 	}
 	for i, file := range files {

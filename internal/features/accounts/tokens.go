@@ -62,7 +62,7 @@ func RevokeSessionOf(ctx context.Context, e *engine.Engine, who *engine.Identity
 }
 
 // RevokeSessionsOf ends all tokens of a user on every node, recorded or not. That includes those that
-// another backend has issued so far, if they say when.
+// another backend has issued so far.
 func RevokeSessionsOf(ctx context.Context, e *engine.Engine, who *engine.Identity, user engine.ID) (engine.Receipt, error) {
 	if err := ManagesUser(e, who, user); err != nil {
 		return engine.Receipt{}, err
