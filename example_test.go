@@ -20,12 +20,14 @@ func ExampleOpen() {
 		BasePath:  "/chat",
 		PublicURL: "https://shop.example.org/chat",
 		Settings: map[string]string{
-			"max-upload":   "100MiB",
-			"auth-jwks":    "https://login.example.org/jwks.json",
-			"ops-addr":     "127.0.0.1:9090", // Prometheus metrics
-			"cluster-addr": ":7946",
-			"join":         "shop-1,shop-2",
-			"cluster-key":  os.Getenv("CHAT_CLUSTER_KEY"),
+			"max-upload":    "100MiB",
+			"auth-jwks":     "https://login.example.org/jwks.json",
+			"auth-issuer":   "https://login.example.org",
+			"auth-audience": "chat",
+			"ops-addr":      "127.0.0.1:9090", // Prometheus metrics
+			"cluster-addr":  ":7946",
+			"join":          "shop-1,shop-2",
+			"cluster-key":   os.Getenv("CHAT_CLUSTER_KEY"),
 		},
 	})
 	if err != nil {

@@ -79,7 +79,7 @@ func (l *life) reloadable() {
 // configure writes the file; lines are what is not always there.
 func (l *life) configure(lines ...string) {
 	l.t.Helper()
-	lines = append(lines, "auth-jwks: "+l.keys.URL, "auth-audience: chat", "")
+	lines = append(lines, "auth-jwks: "+l.keys.URL, "auth-issuer: "+l.keys.URL, "auth-audience: chat", "")
 	l.fatal(os.WriteFile(l.config, []byte(strings.Join(lines, "\n")), 0o600))
 }
 
@@ -94,7 +94,7 @@ func (l *life) issuer() {
 	me(200, "token of the issuer", token)
 	me(401, "altered token of the issuer", token[:len(token)-8]+"AAAAAAAA")
 	me(401, "token for another app", nodetest.Signed(l.t, jwt.SigningMethodES256, l.keys.Keys["first"], map[string]any{"kid": "first"},
-		jwt.MapClaims{"sub": "linus", "aud": "another", "email": l.secret("claim of the issuer")}))
+		jwt.MapClaims{"sub": "linus", "iss": l.keys.URL, "aud": "another", "email": l.secret("claim of the issuer")}))
 	l.keys.Turn(true)
 	l.keys.Make("second")
 	token = l.keys.Token("second", "linus")
@@ -136,7 +136,7 @@ func (l *life) administer() {
 func (l *life) jwtOf(secret string) string {
 	l.t.Helper()
 	token := nodetest.Signed(l.t, jwt.SigningMethodHS256, []byte(secret), nil,
-		jwt.MapClaims{"sub": "heidi", "aud": "chat", "exp": time.Now().Add(time.Hour).Unix()})
+		jwt.MapClaims{"sub": "heidi", "iss": l.keys.URL, "aud": "chat", "exp": time.Now().Add(time.Hour).Unix()})
 	l.secrets["JWT by "+secret] = token
 	return token
 }

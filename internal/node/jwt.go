@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ type jwtRules struct {
 	secret   []byte       // for HS256; nil: no such tokens
 	keys     *jwks.Source // public keys; nil: no such tokens
 	issuer   string       // required value of iss; empty: any
-	audience []string     // aud must contain one of them; empty: any
+	audience []string     // aud must contain one of them; empty: the token must name no audience
 	// numbers says that whole numbers in the claim rooms are keys. That holds only in app mode.
 	numbers bool
 
@@ -55,6 +56,10 @@ func (c *externalClaims) UnmarshalJSON(b []byte) error {
 		c.all["sub"] = c.Sub
 	}
 	return nil
+}
+
+func (c *externalClaims) hasAudience() bool {
+	return slices.ContainsFunc(c.Audience, func(name string) bool { return name != "" })
 }
 
 // lenientText and lenientTexts take what is text in a claim and ignore anything else: a claim
@@ -108,6 +113,9 @@ func verifyJWT(rules jwtRules, now func() time.Time) func(token string) (engine.
 				Message: "cannot verify this token now: the issuer of its key does not respond"}
 		case err != nil:
 			return engine.ExternalUser{}, fmt.Errorf("verify JWT: %w%s", err, rules.difference(err, &claims))
+		}
+		if len(rules.audience) == 0 && claims.hasAudience() { // RFC 7519, 4.1.3
+			return engine.ExternalUser{}, fmt.Errorf("verify JWT: the token is for %q: if that means this chat, set --auth-audience to it", claims.Audience)
 		}
 		subject, err := claims.all.subject(cmp.Or(rules.subjectClaim, "sub"))
 		if err != nil {

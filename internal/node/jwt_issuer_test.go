@@ -36,9 +36,9 @@ func TestI9Algorithms(t *testing.T) {
 	}
 	public := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})
 	both := verifyJWT(jwtRules{secret: secret, keys: keys, issuer: "us", audience: []string{"chat", "mail"}}, time.Now)
-	onlyKeys := verifyJWT(jwtRules{keys: keys}, time.Now)
-	onlySecret := verifyJWT(jwtRules{secret: secret}, time.Now)
-	nothing := verifyJWT(jwtRules{}, time.Now)
+	onlyKeys := verifyJWT(jwtRules{keys: keys, audience: []string{"mail"}}, time.Now)
+	onlySecret := verifyJWT(jwtRules{secret: secret, audience: []string{"mail"}}, time.Now)
+	nothing := verifyJWT(jwtRules{audience: []string{"mail"}}, time.Now)
 
 	type header = map[string]any
 	claims := func(changes ...any) jwt.MapClaims {

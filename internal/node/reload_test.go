@@ -303,7 +303,8 @@ func TestReloadOfIssuers(t *testing.T) {
 	one, two := nodetest.NewIssuer(t), nodetest.NewIssuer(t)
 	one.Make("k")
 	two.Make("k")
-	n := newReloadable(t, "auth-jwks: "+one.URL+"\nauth-audience: chat\n")
+	keysOf := func(i *nodetest.Issuer) string { return "auth-jwks: " + i.URL + "\nauth-issuer: " + i.URL + "\n" }
+	n := newReloadable(t, keysOf(one)+"auth-audience: chat\n")
 	me := func(i *nodetest.Issuer) int {
 		return nodetest.Call(t, "GET", n.public.URL()+"/api/v1/me", i.Token("k", "ada"), nil, nil)
 	}
@@ -316,15 +317,17 @@ func TestReloadOfIssuers(t *testing.T) {
 	expect("the first issuer", one, 200)
 	expect("another", two, 401)
 	one.Turn(true)
-	if said := n.again("auth-jwks: " + one.URL + "\nauth-audience: mail\n"); !strings.Contains(said, `setting=auth-audience was=chat is=mail`) {
+	if said := n.again(keysOf(one) + "auth-audience: mail\n"); !strings.Contains(said, `setting=auth-audience was=chat is=mail`) {
 		t.Errorf("nothing said of the audience:\n%s", said)
 	}
 	expect("for another app", one, 401)
-	if said := n.again("auth-jwks: " + one.URL + "\n"); !strings.Contains(said, "set --auth-audience") {
-		t.Errorf("no warning of a missing audience:\n%s", said)
+	if said := n.again(keysOf(one)); !strings.Contains(said, "requires --auth-issuer and --auth-audience") {
+		t.Errorf("no refusal of a missing audience:\n%s", said)
 	}
-	expect("of any audience, by keys that are there", one, 200)
-	n.again("auth-jwks: " + two.URL + "\nauth-audience: chat\n")
+	expect("after the refused reload", one, 401)
+	n.again(keysOf(one) + "auth-audience: chat\n")
+	expect("for this app, by keys that are there", one, 200)
+	n.again(keysOf(two) + "auth-audience: chat\n")
 	expect("after the change, the first", one, 401)
 	expect("after the change, the second", two, 200)
 	n.again("registration: closed\n")

@@ -38,9 +38,6 @@ func (t *tokenVerifiers) set(c config.Config) (external func(string) (engine.Ext
 		}
 		t.url, t.keys = c.JWKS, t.open(c.JWKS)
 	}
-	if t.keys != nil && len(c.JWTAudience) == 0 {
-		t.log.Warn("every token of this issuer is accepted, including those for other apps: set --auth-audience", "url", c.JWKS)
-	}
 	if c.JWTSecret == nil && t.keys == nil {
 		return nil, forget
 	}

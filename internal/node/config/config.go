@@ -39,8 +39,8 @@ type Config struct {
 	// JWKS. With neither there are no such users.
 	JWTSecret   []byte
 	JWKS        string   // URL
-	JWTIssuer   string   // empty: any
-	JWTAudience []string // empty: any
+	JWTIssuer   string   // empty, only without JWKS: any
+	JWTAudience []string // empty, only without JWKS: tokens must name none
 
 	JWTSubjectClaim string // the claim with the user's id; empty: sub
 
@@ -157,6 +157,10 @@ func (c *Config) finish() error {
 	}
 	if c.JWTSecret == nil && c.JWKS == "" && (c.JWTIssuer != "" || len(c.JWTAudience) > 0) {
 		return errors.New("--auth-issuer and --auth-audience require --auth-jwks or --auth-jwt-secret")
+	}
+	if c.JWKS != "" && (c.JWTIssuer == "" || len(c.JWTAudience) == 0) {
+		return errors.New("--auth-jwks requires --auth-issuer and --auth-audience, because the same keys may sign tokens for other apps and tenants: " +
+			"set them to the claims iss and aud of a token that is meant for this chat")
 	}
 	if c.JWTSecret == nil && c.JWKS == "" && c.JWTSubjectClaim != "" {
 		return errors.New("--auth-subject-claim requires --auth-jwks or --auth-jwt-secret; it does not apply to single sign-on")
