@@ -90,7 +90,12 @@ func TestUpgradedAloneWaits(t *testing.T) {
 		Phase: phaseJoined, Formats: peering.Formats{Level: 648},
 	})
 	n.Stop()
-	n = openAt(t, n.fs, "127.0.0.1:0", old)
+	// The start lasts until its timeout. The member must respond before that, or the node serves alone.
+	n = openNodeWith(t, n.fs, func(c *Config) {
+		c.Bind = "127.0.0.1:0"
+		c.Join = []string{old}
+		c.startTimeout = 5 * time.Second
+	})
 	if err := n.cluster.contact(old); !errors.Is(err, peering.ErrTooOld) {
 		t.Errorf("the contact returns %v", err)
 	}
