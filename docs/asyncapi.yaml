@@ -2481,7 +2481,7 @@ components:
     ServerRole:
       type: string
       description: What a user may do on the server
-      enum: [admin, user, guest]
+      enum: [admin, moderator, user, guest]
     ShownName:
       type: string
       description: A name, with a suffix ~xxxxx if another user or room had it first

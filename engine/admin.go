@@ -18,6 +18,11 @@ func (e *Engine) Administers(who *Identity) error { return e.AdministersIn(e.sto
 
 // AdministersIn is Administers in the store or in a batch.
 func (e *Engine) AdministersIn(in Reader, who *Identity) error {
+	return e.holdsRole(in, who, (*User).Admin)
+}
+
+// holdsRole checks that the caller's account has a role on the server, and may use it now.
+func (e *Engine) holdsRole(in Reader, who *Identity, has func(*User) bool) error {
 	if who == nil || who.scope.HasRooms() || who.scope.delegated() {
 		return ErrForbidden
 	}
@@ -25,13 +30,20 @@ func (e *Engine) AdministersIn(in Reader, who *Identity) error {
 		return nil
 	}
 	u, err := in.User(who.User)
-	if err == nil && u.Admin() {
-		err = e.CheckAccountIn(in, who.User)
-	}
-	switch {
-	case errors.Is(err, ErrNotFound) || errors.Is(err, ErrUnauthorized) || (err == nil && !u.Admin()):
+	if errors.Is(err, ErrNotFound) {
 		return ErrForbidden
-	case err != nil:
+	}
+	if err != nil {
+		return err
+	}
+	if !has(&u) {
+		return ErrForbidden
+	}
+	err = e.CheckAccountIn(in, who.User)
+	if errors.Is(err, ErrUnauthorized) {
+		return ErrForbidden
+	}
+	if err != nil {
 		return err
 	}
 	return e.adminWithheld(who.User, who)

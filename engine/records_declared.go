@@ -13,7 +13,7 @@ func (t RecordType[T]) Declaration() lifecycle.Declaration {
 
 // OwnRecords lists the types that the engine itself writes or enforces.
 var OwnRecords = lifecycle.List(
-	AccountSubjects, SessionEnds, SoleSessions, tokenLifetimes, revokedExpiries, nameSources, guestFlags, Suspensions, IdentityLinks,
+	AccountSubjects, SessionEnds, SoleSessions, tokenLifetimes, revokedExpiries, nameSources, guestFlags, moderatorFlags, Probations, Suspensions, IdentityLinks,
 	RoomKeys, RoomSuccessors, DerivedNames, adminNames, tenures, roomData, Introductions,
 	RoomRules, RoomBans, slowPosts, slowEdits, Settings, Modes, EmojiVersions,
 	messageData, openStreams, StreamStops, takeovers, threadFollows, threadMarkers, RoomMarks,

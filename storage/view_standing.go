@@ -25,7 +25,7 @@ func (r *userRecord) standing(g getter, id engine.ID) (role string, st engine.St
 
 // standingChanged invalidates the account whose role or standing depends on a record.
 func (t *Tx) standingChanged(e *engine.Event, p *engine.RecordSet) {
-	if p.Type == engine.RecordGuest || p.Type == engine.Suspensions.Name || p.Type == engine.IdentityLinks.Name {
+	if p.Type == engine.RecordGuest || p.Type == engine.RecordModerator || p.Type == engine.Suspensions.Name || p.Type == engine.IdentityLinks.Name {
 		t.invalidate(engine.About(engine.AboutUser, e.User, engine.ID{}))
 	}
 	if p.Type == engine.RecordGuest || p.Type == engine.Suspensions.Name {

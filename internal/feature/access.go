@@ -38,6 +38,9 @@ const (
 	Account Access = "account"
 	// AdminRead is a WideRead of rooms, messages or users for administrators and the operator.
 	AdminRead Access = "admin read"
+	// Moderate is administration that the moderators of the server may do too. Its handler must keep them out
+	// of private and direct rooms, and from acting on their peers.
+	Moderate Access = "moderate"
 	// Admin is all other administration. Limited tokens are refused.
 	Admin Access = "admin"
 )
@@ -62,7 +65,7 @@ func (a Access) Admit(ctx context.Context, e *engine.Engine, who *engine.Identit
 		reads = true
 	case RoomWrite:
 		inRooms = true
-	case RoomManage, Account, Admin:
+	case RoomManage, Account, Moderate, Admin:
 	default:
 		return who, errUndeclared
 	}
@@ -77,6 +80,9 @@ func (a Access) Admit(ctx context.Context, e *engine.Engine, who *engine.Identit
 	}
 	if a == AdminRead || a == Admin {
 		return who, e.Administers(who)
+	}
+	if a == Moderate {
+		return who, e.Moderates(who)
 	}
 	return who, nil
 }
@@ -103,7 +109,7 @@ func (o *Operation) admitRoom(c *Call) error {
 // BelowAdmin returns the class of an operation's route below /admin.
 func (a Access) BelowAdmin() Access {
 	switch a {
-	case "":
+	case "", Moderate:
 		return a
 	case RoomRead, WideRead, AdminRead:
 		return AdminRead

@@ -27,7 +27,7 @@ type NewAccount struct {
 	// optional, and an account that exists is returned.
 	Subject string
 
-	guest bool
+	guest, moderator bool
 }
 
 // AccountChange lists what to change of an account. Nil fields stay as they are.
@@ -37,7 +37,8 @@ type AccountChange struct {
 	Admin                 *bool
 	Disabled              *bool // true ends all sessions and tokens permanently, and refuses sign-ins until the account is enabled
 
-	guest *bool
+	guest     *bool
+	moderator bool // needs Admin, as false
 }
 
 // List lists accounts in order of ID, starting after a given one. next is the ID to
@@ -95,11 +96,19 @@ func AddAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, n N
 		s := b.Stamp()
 		id = b.Id(s)
 		err = b.Append(&engine.Event{Stamp: s, Kind: engine.KindUserCreated, User: id, Payload: p})
-		switch {
-		case err == nil && n.guest:
-			return guests.Welcome(b, id, who.User)
-		case err != nil || n.Bot:
+		if err != nil {
 			return err
+		}
+		if n.moderator {
+			if err := b.MakeModerator(id); err != nil {
+				return err
+			}
+		}
+		switch {
+		case n.guest:
+			return guests.Welcome(b, id, who.User)
+		case n.Bot:
+			return nil
 		case n.Admin && !has:
 			return WelcomeFirst(e, b, id)
 		}
@@ -160,6 +169,11 @@ func ChangeAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, 
 		}
 		if *p != (engine.UserUpdated{}) {
 			if err := updateUser(b, user, *p); err != nil {
+				return err
+			}
+		}
+		if c.moderator {
+			if err := b.MakeModerator(user); err != nil {
 				return err
 			}
 		}

@@ -138,14 +138,14 @@ type newAccount struct {
 	Username    string `json:"username,omitempty" schema:"Name"`
 	Password    string `json:"password,omitempty" schema:"maxLength=256"` // at least 8 characters; without one the account has no sign-in by password
 	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
-	Role        string `json:"role,omitempty" schema:"enum=admin|user|guest,default=user"`
+	Role        string `json:"role,omitempty" schema:"enum=admin|moderator|user|guest,default=user"`
 	Bot         bool   `json:"bot,omitempty"` // it belongs to a program
 	// Sub is the sub claim of the JWTs that sign in to the account, which then needs no username.
 	// Repeating the request changes nothing.
 	Sub *jsonid.ID `json:"sub,omitempty"`
 }
 
-var errRole = feature.Invalid("role", "unknown", "role must be admin, user or guest")
+var errRole = feature.Invalid("role", "unknown", "role must be admin, moderator, user or guest")
 
 func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out engine.Account, err error) {
 	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot, guest: in.Role == engine.RoleGuest}
@@ -154,7 +154,8 @@ func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out engine
 			return out, feature.Invalid("sub", "required", "sub is empty")
 		}
 	}
-	if !n.Admin && !n.guest && in.Role != "" && in.Role != "user" {
+	n.moderator = in.Role == engine.RoleServerModerator
+	if !n.Admin && !n.guest && !n.moderator && in.Role != "" && in.Role != "user" {
 		return out, errRole
 	}
 	out, c.Receipt, err = AddAccount(ctx, c.Engine, c.Who, n)
@@ -166,7 +167,7 @@ type accountChange struct {
 	Username    *string `json:"username,omitempty" schema:"Name"`
 	DisplayName *string `json:"display_name,omitempty" schema:"maxLength=100"`
 	Password    *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"` // ends all sign-ins of the account
-	Role        *string `json:"role,omitempty" schema:"enum=admin|user|guest"`         // the last administrator cannot lose the role
+	Role        *string `json:"role,omitempty" schema:"enum=admin|moderator|user|guest"`         // the last administrator cannot lose the role
 	Disabled    *bool   `json:"disabled,omitempty"`                                    // true ends all tokens of the account permanently
 }
 
@@ -174,7 +175,8 @@ func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out 
 	change := AccountChange{Username: in.Username, DisplayName: in.DisplayName, Password: in.Password, Disabled: in.Disabled}
 	if in.Role != nil {
 		change.Admin, change.guest = new(*in.Role == "admin"), new(*in.Role == engine.RoleGuest)
-		if !*change.Admin && !*change.guest && *in.Role != "user" {
+		change.moderator = *in.Role == engine.RoleServerModerator
+		if !*change.Admin && !*change.guest && !change.moderator && *in.Role != "user" {
 			return out, errRole
 		}
 	}

@@ -44,7 +44,7 @@ var scalars = map[string]Schema{
 	"Emoji":     {Type: stringType, Description: "One emoji, or the name of a custom one between colons", MinLength: 1, MaxLength: 64},
 	"EmojiName": {Type: stringType, Description: "The name of a custom emoji", Pattern: `^[a-z0-9_+-]{2,30}$`},
 
-	"ServerRole": {Type: stringType, Description: "What a user may do on the server", Enum: []string{"admin", "user", "guest"}},
+	"ServerRole": {Type: stringType, Description: "What a user may do on the server", Enum: []string{"admin", "moderator", "user", "guest"}},
 	"Right": {Type: stringType, Description: "Something that a user may do; see docs/reference/permissions.md. Later versions may add some", Enum: []string{
 		"read", "join", "leave", "post", "react", "edit_own", "delete_own", "delete_others", "change_room", "make_public", "add_members", "set_roles",
 		"remove_members", "delete_room", "pin", "ban_members", "set_rules", "set_topic", "mention_everyone", "skip_slow_mode", "report", "create_room", "administer"}},

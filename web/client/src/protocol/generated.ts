@@ -39,7 +39,7 @@ export interface AccountChange {
   /** Ends all sign-ins of the account */
   password?: string;
   /** The last administrator cannot lose the role */
-  role?: "admin" | "user" | "guest";
+  role?: "admin" | "moderator" | "user" | "guest";
   username?: string;
 }
 
@@ -1784,7 +1784,7 @@ export interface NewAccount {
   display_name?: string;
   /** At least 8 characters; without one the account has no sign-in by password */
   password?: string;
-  role?: "admin" | "user" | "guest";
+  role?: "admin" | "moderator" | "user" | "guest";
   /** The sub claim of the JWTs that sign in to the account, which then needs no username. Repeating the request changes nothing */
   sub?: string | number;
   username?: string;
@@ -3518,7 +3518,7 @@ export interface ServerRetentionChanged {
 }
 
 /** What a user may do on the server */
-export type ServerRole = "admin" | "user" | "guest";
+export type ServerRole = "admin" | "moderator" | "user" | "guest";
 
 /** A room was created with the user in it */
 export interface ServerRoomCreated {
