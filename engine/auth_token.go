@@ -45,6 +45,10 @@ type Claims struct {
 	GuestRooms []ID        `json:"-"` // an invite that makes guests of these rooms
 	SecondStep bool        `json:"-"` // a password link whose user has or needs a second factor
 
+	// Public marks an invite that a stranger may hold, so its accounts are newcomers. It is never signed:
+	// package invites sets it for a code, which it looks up.
+	Public bool `json:"-"`
+
 	Issued int64 `json:"issued,omitempty"` // of a file token without ID: the Time that RevokedUpTo is compared with
 
 	// Family names the tokens that descend from one authorization code of OAuth, and Serial counts its refresh tokens.

@@ -214,7 +214,8 @@ type Invitation struct {
 	Uses  int `json:"uses,omitempty" schema:"minimum=2"`  // how many people may use it; absent: one
 	Taken int `json:"taken,omitempty" schema:"minimum=1"` // how many of several people have used it; absent: none
 
-	Guest bool `json:"guest,omitempty" schema:"const=true"` // the accounts become guests
+	Guest  bool `json:"guest,omitempty" schema:"const=true"`  // the accounts become guests
+	Public bool `json:"public,omitempty" schema:"const=true"` // any number of people may use it, and their accounts are newcomers
 
 	Code string `json:"-"` // a short form of the token; only in the result of Invite
 }
