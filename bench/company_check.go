@@ -86,6 +86,9 @@ func (p *webPage) delivered(data []byte) {
 			return
 		}
 	}
+	if after(data, raidText) != nil {
+		return
+	}
 	if t != nil || p.owedFrom > 0 && after(data, `"event":"call"`) == nil { // only a page with a cache receives seeded messages
 		p.shard.fail("a page received a message that it should not: %s", upTo(data, 200))
 	}

@@ -91,6 +91,18 @@ func TestOldCompany(t *testing.T) {
 	}
 }
 
+func TestCompanyRaid(t *testing.T) {
+	testenv.Long(t, "hashes 40 passwords, at the rate of one address")
+	r := tinyCompany(t, "", 20, company.Raid)
+	if err := r.playPhases(); err != nil {
+		t.Fatal(err)
+	}
+	r.report.Judge(time.Hour, 0)
+	if len(r.report.Misses) > 0 || r.report.Phases[0].Frames["message_deleted"] < raiders*raiderPosts {
+		t.Errorf("%+v", r.report)
+	}
+}
+
 // TestCompanySkipsReplay has a page open after more than it wants replayed. Only a later loss counts.
 func TestCompanySkipsReplay(t *testing.T) {
 	r := tinyCompany(t, "", 10)

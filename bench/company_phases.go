@@ -38,6 +38,7 @@ func (r *companyRun) playPhases() error {
 	add(company.Restart, func() error { return r.restart(company.Restart) })
 	add(company.Crash, func() error { return r.restart(company.Crash) })
 	add(company.AllHands, r.gather, react, vote)
+	add(company.Raid, r.disperse, r.playRaid)
 	add(company.Erasure, r.disperse, r.erase)
 	add(company.Table, r.openHall, func() error { return r.play("quiet", r.scaled(10*time.Second), nil) }, r.statuses, react, vote)
 	if r.Calls > 0 {

@@ -209,6 +209,7 @@ channels:
       server.signal: {$ref: '#/components/messages/server.signal'}
       server.thread_changed: {$ref: '#/components/messages/server.thread_changed'}
       server.thread_updated: {$ref: '#/components/messages/server.thread_updated'}
+      server.trusted: {$ref: '#/components/messages/server.trusted'}
       server.typing: {$ref: '#/components/messages/server.typing'}
       server.user_updated: {$ref: '#/components/messages/server.user_updated'}
 
@@ -696,6 +697,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.poll_results'}
       - {$ref: '#/channels/session/messages/server.link_preview_changed'}
       - {$ref: '#/channels/session/messages/server.link_preview'}
+      - {$ref: '#/channels/session/messages/server.trusted'}
       - {$ref: '#/channels/session/messages/server.profile_changed'}
       - {$ref: '#/channels/session/messages/server.groups_changed'}
       - {$ref: '#/channels/session/messages/server.saved_changed'}
@@ -1901,6 +1903,14 @@ components:
           room: {$ref: '#/components/schemas/Id'}
           thread: {$ref: '#/components/schemas/Thread', description: 'Absent: no reply is left'}
           type: {const: thread_updated}
+    server.trusted:
+      name: trusted
+      summary: 'You are no longer a newcomer: load your rights again'
+      payload:
+        type: object
+        required: [type]
+        properties:
+          type: {const: trusted}
     server.typing:
       name: typing
       summary: A user is typing; in rooms of more than 250 members, how many users are. Where 32 or more sessions are connected it may be delayed by up to 250 ms
@@ -2217,6 +2227,17 @@ components:
         reason: {type: string, maxLength: 300}
         user: {$ref: '#/components/schemas/IdOrName'}
       additionalProperties: false
+    NewcomerRights:
+      type: object
+      description: What limits a new account until its wait ends, or a moderator trusts it
+      required: [wait_ms, posted, rooms, max_rooms, max_upload]
+      properties:
+        max_rooms: {type: integer, minimum: 1}
+        max_upload: {type: integer, description: Bytes of a file, minimum: 1}
+        paused_ms: {type: integer, description: How much longer a moderator's pause keeps all newcomers from posting, minimum: 1}
+        posted: {type: boolean, description: The wait has started}
+        rooms: {type: array, description: 'Those in which the caller has posted, without direct ones', items: {$ref: '#/components/schemas/Id'}}
+        wait_ms: {type: integer, description: What is left of the wait. It starts with the first post outside of direct rooms, minimum: 0}
     NotificationSettings:
       type: object
       description: A user's settings for all rooms
@@ -2354,6 +2375,7 @@ components:
         factor_due: {type: boolean, description: Set outside of rooms for anybody who lacks a second factor that the server requires of them}
         factor_missing: {type: boolean, description: Set outside of rooms for an administrator who counts as a member until they add a required second factor}
         members_manage: {type: boolean, description: 'Set if the room lets members add people, pin and set the topic'}
+        newcomer: {$ref: '#/components/schemas/NewcomerRights', description: Set outside of rooms while the caller is one. The notice trusted reports its end}
         no_direct_rooms: {type: boolean, description: Set outside of rooms if the app has turned direct rooms off for the caller}
         post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}
         rights: {type: array, items: {$ref: '#/components/schemas/Right'}}

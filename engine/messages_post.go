@@ -69,6 +69,7 @@ type post struct {
 	repeats bool          // it has skipped a check, such as Config.BeforePost, so it must not be stored
 	streams int           // how many open ones its author may have, if it starts a stream
 	slow    time.Duration // how long its author must wait between posts
+	pace    *Pace         // nil unless its author is a newcomer
 	begun   time.Time     // zero: it is not measured
 }
 
@@ -181,6 +182,10 @@ func (e *Engine) appendPost(b *Batch, p post) error {
 			return err
 		}
 	}
+	newcomer, err := e.admitNewcomerPost(b.Tx, ev, p.pace)
+	if err != nil {
+		return err
+	}
 
 	if p.direct {
 		if err := b.Reopen(ev.Room); err != nil {
@@ -206,6 +211,9 @@ func (e *Engine) appendPost(b *Batch, p post) error {
 			return err
 		}
 	}
+	if err := newcomer.store(b, ev); err != nil {
+		return err
+	}
 	if p.known {
 		return nil
 	}
@@ -228,6 +236,10 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (post, error) {
 
 	p := post{direct: room.Direct}
 	p.slow, err = e.slowModeOf(who, room, role)
+	if err != nil {
+		return post{}, err
+	}
+	p.pace, err = e.paceOfPost(who.User, room, &n)
 	if err != nil {
 		return post{}, err
 	}

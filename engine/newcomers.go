@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"encoding/hex"
 	"fmt"
 	"time"
 
@@ -8,21 +9,75 @@ import (
 )
 
 // A newcomer is an account that a stranger has created, until its wait has ended or a moderator trusts it.
-// The wait starts at the first post, because accounts can be aged in advance.
+// The wait starts at the first post outside of direct rooms, because accounts can be aged in advance.
+// newcomers_limits.go has what they may do, and package newcomers what moderators do with them.
+//
+// An account is a newcomer while it has the record ProbationJoined. Only its creation writes that, so the
+// removal wins over all that other nodes do at the same time, and members pay for one cached lookup.
+// Package newcomers also removes it when the wait is over. A longer wait then cannot bring anybody back.
 
-// Probations holds the times of a newcomer. Each has its own key, so that a first post on one node cannot
-// overwrite the trust that another has stored.
+// Probations holds the times of a newcomer.
 var Probations = RecordType[Time]{Name: "user.probation", Owner: lifecycle.User}
 
-// The keys of Probations.
+// The keys of Probations. Each Pace has one too.
 const (
-	ProbationJoined    = "joined" // only accounts that have it are newcomers
+	ProbationJoined    = "joined"
 	ProbationFirstPost = "first_post"
-	ProbationTrusted   = "trusted"
 )
+
+var (
+	// NewcomerIndex lists the newcomers by NewestFirst. It may have accounts that are no longer new.
+	NewcomerIndex = RecordType[ID]{Name: "server.newcomer", Owner: lifecycle.Server, Refs: lifecycle.Refs{"": lifecycle.User}}
+	// RunningWaits lists the newcomers who have posted. The key is the ID of the first post.
+	RunningWaits = RecordType[ID]{
+		Name: "server.newcomer-wait", Owner: lifecycle.Server,
+		Key: lifecycle.Key{lifecycle.Other}, Refs: lifecycle.Refs{"": lifecycle.User},
+	}
+	// FirstPosts holds a newcomer's first message in each room that is not direct.
+	FirstPosts = RecordType[ID]{
+		Name: "user.newcomer-room", Owner: lifecycle.User, NoCopy: true,
+		Key: lifecycle.Key{lifecycle.Room}, Refs: lifecycle.Refs{"": lifecycle.Other},
+	}
+	// NewcomerWaits holds the wait in seconds, with an empty key, if an administrator has set it.
+	NewcomerWaits = RecordType[int64]{Name: "server.newcomer-rule", Owner: lifecycle.Server}
+	// NewcomerPauses holds the end of the pause, with an empty key.
+	NewcomerPauses = RecordType[Time]{Name: "server.newcomer-pause", Owner: lifecycle.Server}
+)
+
+// NewestFirst returns a key by which later IDs are listed first.
+func NewestFirst(id ID) string {
+	for i := range id {
+		id[i] = ^id[i]
+	}
+	return hex.EncodeToString(id[:])
+}
 
 // DefaultNewcomerWait is how long a newcomer waits after their first post.
 const DefaultNewcomerWait = 24 * time.Hour
+
+// NewcomerWait returns the server's wait. With zero there are no newcomers.
+func (e *Engine) NewcomerWait(in Reader) (time.Duration, error) {
+	if e.AppMode() {
+		return 0, nil
+	}
+	seconds, found, err := NewcomerWaits.Get(in, OfServer, "")
+	if err != nil {
+		return 0, err
+	}
+	if !found {
+		return DefaultNewcomerWait, nil
+	}
+	return time.Duration(seconds) * time.Second, nil
+}
+
+// NewcomerPause returns how much longer strangers cannot register, and newcomers cannot post.
+func (e *Engine) NewcomerPause(in Reader) (time.Duration, error) {
+	until, _, err := NewcomerPauses.Get(in, OfServer, "")
+	if err != nil {
+		return 0, err
+	}
+	return max(0, until.Std().Sub(e.now())), nil
+}
 
 // Probation says whether a user is a newcomer now.
 type Probation struct {
@@ -31,24 +86,28 @@ type Probation struct {
 	Left   time.Duration // of the wait; all of it before the first post
 }
 
-// ProbationOf returns a user's probation. It does not look at their role: RankOf does.
+// ProbationOf returns a user's probation.
 func (e *Engine) ProbationOf(in Reader, user ID) (Probation, error) {
-	if e.AppMode() {
-		return Probation{}, nil
-	}
 	_, joined, err := Probations.GetOf(in, user, ProbationJoined)
 	if err != nil || !joined {
 		return Probation{}, err
 	}
-	_, trusted, err := Probations.GetOf(in, user, ProbationTrusted)
-	if err != nil || trusted {
+	u, err := in.User(user)
+	if err != nil {
+		return Probation{}, err
+	}
+	if u.Staff() || u.Role == RoleGuest { // an identity provider or a released version has given the role
+		return Probation{}, nil
+	}
+
+	left, err := e.NewcomerWait(in)
+	if err != nil {
 		return Probation{}, err
 	}
 	first, posted, err := Probations.GetOf(in, user, ProbationFirstPost)
 	if err != nil {
 		return Probation{}, err
 	}
-	left := DefaultNewcomerWait
 	if posted {
 		left = min(left, first.Std().Add(left).Sub(e.now()))
 	}
@@ -58,24 +117,60 @@ func (e *Engine) ProbationOf(in Reader, user ID) (Probation, error) {
 	return Probation{Active: true, Posted: posted, Left: left}, nil
 }
 
-// Refusal returns the error for what a newcomer may not do yet, such as "create rooms".
-func (p Probation) Refusal(what string) *Error {
-	when := "in " + roughly(p.Left)
-	if !p.Posted {
-		when = roughly(p.Left) + " after your first post"
+// MakeNewcomer marks an account in the write that creates it.
+func (b *Batch) MakeNewcomer(user ID) error {
+	if err := Probations.SetIn(b, OfUser(user), ProbationJoined, user.Time()); err != nil {
+		return err
 	}
-	return &Error{
-		Code: CodeForbidden, RetryAfter: p.Left, Fields: []FieldError{{"user", "newcomer"}},
-		Message: fmt.Sprintf("new accounts cannot %s yet: you can %s, or once a moderator trusts you", what, when),
-	}
+	return NewcomerIndex.SetIn(b, OfServer, NewestFirst(user), user)
 }
 
-// roughly rounds a wait up to minutes or, from two hours on, to hours.
-func roughly(wait time.Duration) string {
-	minutes := (wait + time.Minute - 1) / time.Minute
+// EndProbation makes a newcomer a member, permanently. It writes nothing for other accounts.
+func (b *Batch) EndProbation(user ID) error {
+	if err := NewcomerIndex.RemoveIn(b, OfServer, NewestFirst(user)); err != nil {
+		return err
+	}
+	for _, typ := range []string{Probations.Name, FirstPosts.Name} {
+		stored, err := b.Tx.Records(user, typ)
+		if err != nil {
+			return err
+		}
+		for _, r := range stored {
+			if err := b.Append(OfUser(user).event(&RecordSet{Type: typ, Key: r.Key})); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Refusal returns the error for what a newcomer may not do yet, such as "create rooms".
+func (p Probation) Refusal(what string) *Error { return p.refusal("newcomer", what) }
+
+func (p Probation) refusal(code, what string) *Error {
+	when := "in " + Roughly(p.Left)
+	if !p.Posted {
+		when = Roughly(p.Left) + " after your first post"
+	}
+	message := fmt.Sprintf("new accounts cannot %s yet: you can %s, or once a moderator trusts you", what, when)
+	return newcomerError(code, p.Left, message)
+}
+
+// newcomerError returns a refusal that clients translate by its field's code. It is not CodeRateLimited, for
+// the reason that admitSlow gives.
+func newcomerError(code string, wait time.Duration, message string) *Error {
+	return &Error{Code: CodeForbidden, RetryAfter: wait, Fields: []FieldError{{"user", code}}, Message: message}
+}
+
+// Roughly formats a wait for a refusal, rounded up.
+func Roughly(wait time.Duration) string {
+	seconds := (wait + time.Second - 1) / time.Second
+	minutes := (seconds + 59) / 60
 	switch {
-	case minutes <= 1:
-		return "a minute"
+	case seconds <= 1:
+		return "a second"
+	case seconds < 120:
+		return fmt.Sprintf("%d seconds", seconds)
 	case minutes < 120:
 		return fmt.Sprintf("%d minutes", minutes)
 	}

@@ -17,6 +17,7 @@ var OwnRecords = lifecycle.List(
 	RoomKeys, RoomSuccessors, DerivedNames, adminNames, tenures, roomData, Introductions,
 	RoomRules, RoomBans, slowPosts, slowEdits, Settings, Modes, EmojiVersions,
 	messageData, openStreams, StreamStops, takeovers, threadFollows, threadMarkers, RoomMarks,
+	NewcomerIndex, RunningWaits, FirstPosts, NewcomerWaits, NewcomerPauses,
 	auditLog, auditTexts, auditRefills, consumerRecords, importEnds,
 )
 

@@ -46,6 +46,8 @@ const (
 	Costs = "costs"
 	// Erasure is Steady during the daily erasure.
 	Erasure = "erasure"
+	// Raid is Steady while 40 newcomers are banned, and their posts to everybody deleted.
+	Raid = "raid"
 	// Table measures posts in an unrelated room while the crowd does one thing at a time, without the mix.
 	Table = "table"
 )
@@ -57,7 +59,7 @@ var Phases = []string{Rush, Steady, Restart, AllHands}
 var AgedPhases = []string{Rush, WarmUp, Steady, Restart, AllHands, Erasure}
 
 // AllPhases are those that can be combined, in order.
-var AllPhases = []string{Rush, WarmUp, Steady, Costs, Restart, Crash, AllHands, Erasure}
+var AllPhases = []string{Rush, WarmUp, Steady, Costs, Restart, Crash, AllHands, Raid, Erasure}
 
 // The bounds of a run, beside that of latency.
 const (

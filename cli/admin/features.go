@@ -203,6 +203,9 @@ func (e *adminCommand) typed(params []feature.Parameter, args *[]string) (map[st
 	values := map[string]any{}
 	for _, p := range params {
 		switch {
+		case p.Arg != "" && p.Kind == reflect.Slice:
+			values[p.Name] = *args
+			*args = nil
 		case p.Arg != "" && len(*args) > 0:
 			values[p.Name], *args = (*args)[0], (*args)[1:]
 		case p.Flag == "" || !e.IsSet(p.Flag):

@@ -8,14 +8,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/turns"
 )
 
-// registration is a new account.
-type registration struct {
-	Username    string `json:"username" schema:"Name"`
-	Password    string `json:"password" schema:"minLength=8,maxLength=256"`
-	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
-	Invite      string `json:"invite,omitempty"` // required where registration is by invite
-}
-
 // login is a sign-in.
 type login struct {
 	Username string `json:"username"`
@@ -27,13 +19,6 @@ type login struct {
 type signedIn struct {
 	User  engine.User `json:"user"`
 	Token string      `json:"token" schema:"minLength=1"`
-}
-
-func (s *server) register(r *request, b registration) (reply, error) {
-	u, token, receipt, err := accounts.Register(turns.As(r.Context(), r.requestInfo.limitedAs()), s.engine, accounts.Registering{
-		Username: b.Username, Password: b.Password, DisplayName: b.DisplayName, Invite: b.Invite, Agent: r.UserAgent(),
-	})
-	return reply{status: http.StatusCreated, body: signedIn{u, token}, receipt: receipt, signIn: token}, err
 }
 
 // login stores no write of the client (see engine.SignIn), but its answer has a position: a

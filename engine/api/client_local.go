@@ -11,8 +11,20 @@ import (
 // The peer's address alone does not show that: a proxy connects from loopback too, and so does a
 // browser that runs another site's page. A proxy that leaves no trace at all cannot be recognised,
 // which is why a public URL ends the exception.
-func (s *server) isLocal(r *http.Request) bool {
-	if s.public != nil || !isLoopbackHost(r.RemoteAddr) || isProxied(r) {
+func (s *server) isLocal(r *http.Request) bool { return s.public == nil && looksLocal(r) }
+
+// mayBeStranger reports whether the server has a public URL, and a request may come from another machine. One
+// that looks local counts as that only if the URL is on loopback too, as on a developer's machine.
+func (s *server) mayBeStranger(r *http.Request) bool {
+	if s.public == nil {
+		return false
+	}
+	return !isLoopbackHost(s.public.Host) || !looksLocal(r)
+}
+
+// looksLocal reports whether a request comes from loopback, with no trace of a proxy or of another site.
+func looksLocal(r *http.Request) bool {
+	if !isLoopbackHost(r.RemoteAddr) || isProxied(r) {
 		return false
 	}
 	if !isLoopbackHost(r.Host) { // a proxy's name, or DNS rebinding

@@ -73,7 +73,7 @@ type Tuning struct {
 	// AccessLog logs every request at level info, and not only refused and failed ones.
 	AccessLog bool
 	// LoginRate bounds the sign-ins and registrations of one address, or of one IPv6 network
-	// of 64 bits; zero means no limit.
+	// of 64 bits. Zero means no limit, also for the accounts that strangers create from one network.
 	LoginRate ratelimit.Rate
 	// AccountRate bounds the sign-ins to one username from all addresses, whether there is
 	// such an account or not; zero means no limit.

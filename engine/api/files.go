@@ -124,7 +124,11 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (_ reply, err er
 		if len(done.Files) == maxFormFiles {
 			return reply{}, &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("a request may have at most %d files", maxFormFiles)}
 		}
-		file, err := s.Files.Save(r.who.User, engine.NewUpload{Name: part.FileName(), Type: part.Header.Get("Content-Type"), Size: most, MinSize: max(least, 0)}, part)
+		size, err := s.engine.PaceUpload(r.Context(), r.who.User, least, most)
+		if err != nil {
+			return reply{}, err
+		}
+		file, err := s.Files.Save(r.who.User, engine.NewUpload{Name: part.FileName(), Type: part.Header.Get("Content-Type"), Size: size, MinSize: max(least, 0)}, part)
 		if err != nil {
 			return reply{}, err
 		}

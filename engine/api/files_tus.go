@@ -134,6 +134,9 @@ func (s *server) createUpload(w http.ResponseWriter, r *request) (engine.Upload,
 	if len(metadata) > maxTusMetadata { // released versions accept any size
 		metadata = ""
 	}
+	if _, err := s.engine.PaceUpload(r.Context(), r.who.User, size, size); err != nil {
+		return engine.Upload{}, 0, err
+	}
 	u, err := s.Files.Create(r.who.User, engine.NewUpload{Name: about["filename"], Type: about["filetype"], Size: size, Metadata: metadata})
 	if err != nil {
 		return u, 0, err

@@ -21,6 +21,8 @@ type limits struct {
 	signIns    addressQuota
 	strangers  addressQuota
 	accounts   *ratelimit.Limiter[accountName] // for sign-ins, besides the address's
+
+	strangerAccounts addressQuota // by newcomers.NetworkOf
 }
 
 // accountName is the hash of a username that somebody signs in with, or stands for a user
@@ -28,6 +30,10 @@ type limits struct {
 type accountName [sha256.Size]byte
 
 func newLimits(c *Config) *limits {
+	var accountRate ratelimit.Rate
+	if c.LoginRate.PerSecond > 0 {
+		accountRate = strangerAccountRate
+	}
 	return &limits{
 		accounts:   ratelimit.NewLimiter[accountName](c.AccountRate, c.Now),
 		writes:     newQuota("writes", c.Engine.Writes()),
@@ -35,6 +41,8 @@ func newLimits(c *Config) *limits {
 		reads:      newQuota("reads", ratelimit.NewLimiter[engine.ID](c.ReadRate, c.Now)),
 		signIns:    newAddressQuota("sign-ins", c.LoginRate, c.Now),
 		strangers:  newAddressQuota("strangers", c.StrangerRate, c.Now),
+
+		strangerAccounts: newAddressQuota("accounts", accountRate, c.Now),
 	}
 }
 

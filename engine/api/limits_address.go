@@ -28,8 +28,12 @@ func newAddressQuota(name string, r ratelimit.Rate, now func() time.Time) addres
 // The ceiling comes first, so that invented addresses cannot push others' buckets out of memory faster than
 // its rate. A request that its own bucket refuses costs the others nothing.
 func (q *addressQuota) take(h http.Header, from *requestInfo) error {
-	client := from.limitedAs()
-	if !ratelimit.IsPrivate(from.client) {
+	return q.takeAs(h, from.client, from.limitedAs())
+}
+
+// takeAs is take for a peer whose networks the caller has chosen.
+func (q *addressQuota) takeAs(h http.Header, peer netip.Addr, client ratelimit.Client) error {
+	if !ratelimit.IsPrivate(peer) {
 		return q.own.take(h, client)
 	}
 	if err := q.ceiling.take(h, client.Network); err != nil {

@@ -87,6 +87,10 @@ func failureHeaders(h http.Header, status int, e *engine.Error) {
 		h.Set("WWW-Authenticate", `Bearer realm="klatch"`)
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
 		h.Set("Retry-After", retryAfter(e.RetryAfter))
+	case http.StatusForbidden, http.StatusConflict:
+		if e.RetryAfter > 0 {
+			h.Set("Retry-After", retryAfter(e.RetryAfter))
+		}
 	}
 }
 

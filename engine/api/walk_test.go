@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
 	"github.com/klatch-chat/klatch/internal/testenv/calltest"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
 	"github.com/klatch-chat/klatch/internal/testenv/previewtest"
 )
@@ -79,6 +80,9 @@ func walkFeatures(room, victim string, owner, admin caller) {
 		for _, op := range features.ByExample() {
 			if (op.ID == rt.id || rt.admin && op.AdminPath() == rt.path && op.Method == rt.method) && op.Input != nil {
 				body = fill.Replace(op.Example)
+				if strings.Contains(op.Example, "{newcomer}") {
+					body = strings.ReplaceAll(op.Example, "{newcomer}", enginetest.AddNewcomer(owner.t, owner.n.engine, strings.ToLower(op.ID)).Username)
+				}
 			}
 			if creator, found := features.Creator(op); found && op.ID == rt.id {
 				var made struct{ ID engine.ID }
@@ -476,7 +480,7 @@ func checkAudit(t *testing.T, n *node) {
 		}
 	}
 	for _, rt := range operatorRoutes {
-		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[rt.auditAction()] {
+		if rt.audited() && rt.id != "testOutgoingWebhook" && rt.id != "adminUnbanNewcomerNetworks" && !actions[rt.auditAction()] {
 			t.Errorf("the audit log has no entry of %s", rt.id)
 		}
 	}

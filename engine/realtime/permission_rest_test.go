@@ -130,6 +130,7 @@ func (s *scene) fill(p permission) (path, body string) {
 		"{session}", s.session(p, user), "{invite}", s.invitation(p),
 		"{upload}", s.author.ID.String(), "{place}", "0", "{name}", "plan", "{blocked}", "outsider", "$message", s.message.String(), "$fresh", s.fresh("fresh"), "$caller", s.caller.Username, "$target", s.victim(p), "$link", s.link(p),
 		"{grant}", s.grant(p, user), "{factor}", s.author.ID.String(), "{emoji_name}", "party", "$invite", s.inviteCode(p),
+		"{newcomer}", s.newcomerFor(p),
 	)
 	path = replace.Replace(s.withObject(p))
 	if p.name() == "GET /api/v1/users" {
@@ -203,6 +204,17 @@ func (s *scene) victim(p permission) string {
 		return ""
 	}
 	return s.register(s.fresh("victim")).Username
+}
+
+// newcomerFor is a newcomer whom the call may trust or ban. App mode has none, so there it is another user.
+func (s *scene) newcomerFor(p permission) string {
+	switch {
+	case !strings.Contains(p.body(), "{newcomer}"):
+		return ""
+	case s.engine.AppMode():
+		return s.author.Username
+	}
+	return enginetest.AddNewcomer(s.t, s.engine, s.fresh("raider")).Username
 }
 
 // link is a token for a new password of somebody else, whose sessions the call ends.

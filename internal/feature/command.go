@@ -15,10 +15,10 @@ import (
 //	Rooms   []string `json:"rooms,omitempty" flag:"room" usage:"a ROOM to follow; may be repeated"`
 //	Timeout int      `json:"timeout_ms,omitempty" flag:"timeout" usage:"how long to wait: a TIME such as 2s" default:"5s"`
 //
-// An argument is a string, and optional if its name is in brackets. A flag is a string, a list of
-// strings, a bool or an int, or a pointer to one. An int whose JSON name ends in _s or _ms is typed as
-// a duration. The help shows the first word in capitals of a usage as the flag's value. A command
-// sends only what was typed.
+// An argument is a string, and optional if its name is in brackets. The last may be a list of strings,
+// whose name ends in three dots. A flag is a string, a list of strings, a bool or an int, or a pointer to one.
+// An int whose JSON name ends in _s or _ms is typed as a duration. The help shows the first word in capitals
+// of a usage as the flag's value. A command sends only what was typed.
 type Parameter struct {
 	Name string // in the URL or in JSON
 	// Schema, written like the struct tag, and Description are for the reference of a route. Key names

@@ -39,7 +39,7 @@ type Operation struct {
 	Audited bool
 	AuditAs string
 	// Example is a valid input as JSON, if there is an input. The tests of all routes and frames send
-	// it, repeatedly, with a public room in place of {room}.
+	// it, repeatedly, with a public room in place of {room}, and a newcomer in place of {newcomer}.
 	Example string
 	Handler
 

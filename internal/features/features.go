@@ -27,6 +27,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
+	"github.com/klatch-chat/klatch/internal/features/newcomers"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 	"github.com/klatch-chat/klatch/internal/features/people"
@@ -68,6 +69,7 @@ var All = append(basic,
 	polls.Feature,
 	linkpreview.Feature,
 	moderation.Feature,
+	newcomers.Feature,
 	profiles.Feature,
 	email.Feature,
 	digest.Feature,

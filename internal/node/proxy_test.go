@@ -69,8 +69,9 @@ func TestEveryClientUsesTheProxy(t *testing.T) {
 	await(t, "the sender", func() bool { return strings.Contains(scrape(t, x.node), `push"} 1`) })
 	x.must("PUT", "/me/push", object{"endpoint": "https://push.invalid/1", "keys": pushservice.Start(t).Subscribe(key).Keys, "public_key": key, "page_url": "https://chat.invalid/"})
 	bob, _ := register(t, x.node, "bob", "")
+	direct := x.must("POST", "/rooms/direct", object{"users": []string{"bob"}}).text("id") // bob is a newcomer
 	x.token = bob.Token
-	x.must("POST", "/rooms/"+x.must("POST", "/rooms/direct", object{"users": []string{"ada"}}).text("id")+"/messages", object{"body": "hello"})
+	x.must("POST", "/rooms/"+direct+"/messages", object{"body": "hello"})
 	expect("push")
 
 	t.Setenv("AWS_ACCESS_KEY_ID", "x")

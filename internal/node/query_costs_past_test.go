@@ -21,7 +21,7 @@ const (
 )
 
 // costsPast are the operations that search the past for a user's messages. TestQueryCosts bounds each call.
-var costsPast = map[string]bool{"adminListMessages": true, "adminPurge": true, "adminBanAndPurge": true}
+var costsPast = map[string]bool{"adminListMessages": true, "adminPurge": true, "adminBanAndPurge": true, "adminPurgeNewcomers": true}
 
 // fillPast adds days on which everything was read, ended or taken back.
 func (w *costWorld) fillPast(f *costFill) {

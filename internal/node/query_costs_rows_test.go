@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // costRow is one way to call an operation of the API.
@@ -241,7 +242,12 @@ func (w *costWorld) featureRows() (rows []costRow) {
 					message = made.ID
 				}
 				fill := strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", message.String(), "{user}", costNamed(890)(0), "{"+op.Object()+"}", made.ID.String())
-				return costCall{method: op.Method, path: fill.Replace(path), body: example(op), token: w.token[caller], status: op.Status()}
+				body := example(op)
+				if strings.Contains(op.Example, "{newcomer}") {
+					name := strings.ToLower(n.engine.TokenID().String())
+					body = object{"users": []engine.ID{enginetest.AddNewcomer(n.t, n.engine, "new-"+name).ID}}
+				}
+				return costCall{method: op.Method, path: fill.Replace(path), body: body, token: w.token[caller], status: op.Status()}
 			}}
 		}
 		own := row(op.ID, op.Path)
@@ -263,7 +269,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		if op.ID == "changeProfile" {
 			own.first, own.why = 2*costList, "the rooms of the user, at most 1,000, for those who watch their members"
 		}
-		if op.ID == "adminBanAndPurge" {
+		if op.ID == "adminBanAndPurge" || op.ID == "adminPurgeNewcomers" {
 			own.always, own.why = 20*costPurge, "the messages of the user, and a scan of the rooms and the reactions"
 		}
 		rows = append(rows, own)

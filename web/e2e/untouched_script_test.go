@@ -21,6 +21,8 @@ var unplayed = map[string]string{
 		adminRevokeIncomingWebhook createOutgoingWebhook changeOutgoingWebhook removeOutgoingWebhook discardFailedWebhookEvents
 		resendFailedWebhookEvents rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook setCommands
 		unbanFromRoom adminUnbanFromRoom adminEnableRetention`,
+	"it concerns newcomers, and the script has none": `adminTrustNewcomers adminPurgeNewcomers adminPauseNewcomers adminResumeNewcomers
+		adminUnbanNewcomerNetworks adminSetNewcomerWait`,
 	"it affects later links only":                                             `adminSetLinkPreviews`,
 	"only moderators see reports, and they poll":                              `reportMessage dismissReport adminDismissReport`,
 	"only the caller sees the response; the bot's posts and edits are played": `runCommand pressButton`,

@@ -181,6 +181,9 @@ func ChangeAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, 
 			if err := ProviderAdmin.RemoveIn(b, engine.OfUser(user), ""); err != nil {
 				return err
 			}
+			if err := b.EndProbation(user); err != nil {
+				return err
+			}
 		}
 		if c.DisplayName != nil && e.Tuning().External != nil {
 			if err := b.NamedByAdministrator(user); err != nil {

@@ -20,6 +20,11 @@ type Registering struct {
 	DisplayName string
 	Invite      string
 	Agent       string // the program that registers; see SignIn
+
+	// Stranger says that the request comes from the public. With an invitation, that decides instead.
+	Stranger bool
+	// AdmitStranger, if set, may refuse a stranger whom nothing else refuses. It runs in the committer.
+	AdmitStranger func() error
 }
 
 // Register creates an account and signs it in.
@@ -49,6 +54,14 @@ func Register(ctx context.Context, e *engine.Engine, r Registering) (engine.User
 			invites.CheckUnused(b.Tx, invite), invites.CheckInviter(e, b.Tx, invite)); err != nil {
 			return err
 		}
+		newcomer := false
+		if r.byStranger(invite) {
+			var err error
+			newcomer, err = r.admitStranger(e, b.Tx)
+			if err != nil {
+				return err
+			}
+		}
 		s := b.Stamp()
 		id := b.Id(s)
 		p := &engine.UserCreated{Username: r.Username, DisplayName: r.DisplayName, Password: phc, Admin: invite.Admin}
@@ -66,6 +79,11 @@ func Register(ctx context.Context, e *engine.Engine, r Registering) (engine.User
 		}
 		if err != nil {
 			return err
+		}
+		if newcomer {
+			if err := b.MakeNewcomer(id); err != nil {
+				return err
+			}
 		}
 		if session, err = NewSession(e, b.Tx, id, b.Id(b.Stamp())); err != nil {
 			return err

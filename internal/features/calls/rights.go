@@ -56,7 +56,26 @@ func rightsOf(e *engine.Engine, who *engine.Identity, room engine.ID) (rights, e
 	if err != nil && engine.Denied(err) {
 		return rights{listener, "cannot_post", "only those who may post in this room can speak, or start a call"}, nil
 	}
-	return rights{level: speaker}, err
+	if err != nil {
+		return rights{}, err
+	}
+	paused, err := isPausedNewcomer(e, who.User)
+	if err != nil {
+		return rights{}, err
+	}
+	if paused {
+		return rights{listener, "newcomer_pause", "a moderator has paused new accounts: you can listen, and speak again within an hour"}, nil
+	}
+	return rights{level: speaker}, nil
+}
+
+func isPausedNewcomer(e *engine.Engine, user engine.ID) (bool, error) {
+	probation, err := e.ProbationOf(e.Store(), user)
+	if err != nil || !probation.Active {
+		return false, err
+	}
+	paused, err := e.NewcomerPause(e.Store())
+	return paused > 0, err
 }
 
 // admission is rightsOf with the rules that apply only when a user joins or starts a call.
@@ -88,6 +107,13 @@ func (s *service) admission(who *engine.Identity, room engine.ID) (rights, error
 		return r, err
 	case r.level != speaker:
 		return rights{excluded, r.reason, r.detail}, nil
+	}
+	probation, err := s.engine.ProbationOf(s.engine.Store(), who.User)
+	if err != nil {
+		return rights{}, err
+	}
+	if probation.Active { // it would post a line in any room, or ring
+		return rights{excluded, "newcomer", probation.Refusal("start calls").Message}, nil
 	}
 	_, wait, err := rooms.RoomRights(s.engine, who, room)
 	if wait > 0 { // a call posts a line

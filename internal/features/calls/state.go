@@ -133,7 +133,7 @@ type Call struct {
 	May     string            `json:"may" schema:"enum=nothing|listen|speak"` // what the caller could do in it now
 	// Reason says why they may not do more. busy means that they are in too many other calls. lost means that
 	// a direct call has just ended, and that the next can start in a few seconds.
-	Reason string `json:"reason,omitempty" schema:"enum=forbidden|archived|removed|muted|cannot_post|full|busy|slow_mode|lost"`
+	Reason string `json:"reason,omitempty" schema:"enum=forbidden|archived|removed|muted|cannot_post|full|busy|slow_mode|newcomer|newcomer_pause|lost"`
 	Ring   bool   `json:"ring,omitempty"`   // the caller's devices should ring; with no participants, this node is behind or the call is ending
 	Missed bool   `json:"missed,omitempty"` // the caller was rung, and has neither joined nor declined so far
 	// Previous is the ID of the last call that has ended in a direct room. When it grows, the call that you joined is over.

@@ -137,6 +137,13 @@ func interact(ctx context.Context, c *feature.Call, id engine.ID, right engine.R
 	if err != nil {
 		return BotAnswer{}, err
 	}
+	pace := engine.PaceReactions
+	if right == engine.RightPost { // a bot may repeat a command's text to the room
+		pace = engine.PacePosts
+	}
+	if err := c.Engine.PaceNewcomer(ctx, c.Who.User, pace); err != nil {
+		return BotAnswer{}, err
+	}
 	details, err := c.Engine.Details(engine.Message{Room: c.Room, User: c.Who.User})
 	if err != nil {
 		return BotAnswer{}, err

@@ -109,6 +109,8 @@ type Rights struct {
 	Rights []engine.RightName `json:"rights"`
 	// PostIn is how long slow mode makes the caller's next post wait.
 	PostIn int64 `json:"post_in_ms,omitempty" schema:"minimum=1"`
+	// Newcomer is set outside of rooms while the caller is one. The notice trusted reports its end.
+	Newcomer *NewcomerRights `json:"newcomer,omitempty"`
 	// Banned is set if the caller is banned from the room.
 	Banned bool `json:"banned,omitempty"`
 	// MembersManage is set if the room lets members add people, pin and set the topic.
@@ -131,7 +133,13 @@ type Rights struct {
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
 	rights, err1 := rooms.ServerRights(c.Engine, c.Who)
 	due, err2 := accounts.FactorDue(c.Engine, c.Who)
+	newcomer, err := newcomerRights(c.Engine, c.Who.User)
+	if err != nil {
+		return Rights{}, err
+	}
 	return Rights{
+		Newcomer: newcomer,
+
 		Rights: append([]engine.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, engine.AppDirectRooms) != nil,
 		AppMode: c.Engine.AppMode(), ExternalSession: c.Who.Token.IsZero(), FactorMissing: c.Engine.Administers(c.Who) == accounts.ErrFactorMissing,
 		FactorDue: due,

@@ -164,27 +164,41 @@ func (r *PurgeResult) Fields(string) []string {
 	return []string{"deleted", strconv.Itoa(r.Deleted), "finished", strconv.FormatBool(r.Finished), "invitation revoked", strconv.FormatBool(r.InviteRevoked)}
 }
 
-// purgeNow does the request's share of a job. After an error StartPurger does the rest.
-func purgeNow(ctx context.Context, c *feature.Call, key string) (r PurgeResult) {
-	job, _, err := purgeJobs.Get(c.Engine.Store(), engine.RecordOwner{}, key)
-	if err != nil {
-		return r
-	}
+// purgeNow does the request's share of some jobs, all of their messages first. After an error StartPurger
+// does the rest.
+func purgeNow(ctx context.Context, c *feature.Call, keys ...string) (r PurgeResult) {
 	deadline := time.Now().Add(requestTime)
-	r.Finished, _ = job.deleteMessages(ctx, c.Engine, func(_ time.Duration, step messageadmin.PurgeStep, receipt engine.Receipt) bool {
+	hasTime := func() bool { return r.Deleted < requestMost && time.Now().Before(deadline) }
+	count := func(_ time.Duration, step messageadmin.PurgeStep, receipt engine.Receipt) bool {
 		r.Deleted += step.Deleted
 		c.Receipt = receipt
-		return r.Deleted < requestMost && time.Now().Before(deadline)
-	})
-	if !r.Finished {
-		return r
+		return hasTime()
 	}
+	var jobs []purgeJob
+	for _, key := range keys {
+		job, found, err := purgeJobs.Get(c.Engine.Store(), engine.RecordOwner{}, key)
+		if err != nil || !found || !hasTime() {
+			return r
+		}
+		finished, err := job.deleteMessages(ctx, c.Engine, count)
+		if err != nil || !finished {
+			return r
+		}
+		jobs = append(jobs, job)
+	}
+
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
-	receipt, err := job.removeRest(ctx, c.Engine)
-	if r.Finished = err == nil; receipt.Durability != "" {
-		c.Receipt = receipt
+	for _, job := range jobs {
+		receipt, err := job.removeRest(ctx, c.Engine)
+		if err != nil {
+			return r
+		}
+		if receipt.Durability != "" {
+			c.Receipt = receipt
+		}
 	}
+	r.Finished = true
 	return r
 }
 
@@ -283,7 +297,12 @@ func currentJobs(e *engine.Engine) (map[purgeJob]bool, error) {
 // runJobs runs the due jobs that are not done or have expired, and returns when the next one expires.
 func runJobs(ctx context.Context, e *engine.Engine, due, done map[purgeJob]bool) (wait time.Duration, err error) {
 	jobs, err := purgeJobs.List(e.Store(), engine.RecordOwner{})
+	if err != nil {
+		return 0, err
+	}
 	wait = jobLifetime
+	var pending []purgeJob
+	expired := map[purgeJob]bool{}
 	for _, r := range jobs {
 		job := r.Value
 		if !due[job] { // it began during the delay, so its request may still be counting messages
@@ -292,26 +311,47 @@ func runJobs(ctx context.Context, e *engine.Engine, due, done map[purgeJob]bool)
 		}
 		left := time.Until(job.Ban.Std().Add(jobLifetime))
 		if left > 0 {
-			if wait = min(wait, left); done[job] {
-				continue
-			}
+			wait = min(wait, left)
+		} else {
+			expired[job] = true
 		}
-		// The pause leaves a CPU half free.
-		_, failed := job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ engine.Receipt) bool {
-			return retry.Sleep(ctx, took) == nil
-		})
-		if failed == nil {
-			_, failed = job.removeRest(ctx, e)
+		if expired[job] || !done[job] {
+			pending = append(pending, job)
 		}
-		if done[job] = failed == nil; left <= 0 && (failed == nil || errors.Is(failed, engine.ErrNotFound)) && ctx.Err() == nil {
+	}
+
+	for job, failed := range workOn(ctx, e, pending) {
+		done[job] = failed == nil
+		if errors.Is(failed, engine.ErrNotFound) { // its room is deleted, or has not arrived
+			failed = nil
+		}
+		if expired[job] && failed == nil && ctx.Err() == nil {
 			delete(done, job)
 			failed = removeJob(ctx, e, job)
 		}
-		if !errors.Is(failed, engine.ErrNotFound) { // otherwise its room is deleted, or has not arrived
-			err = errors.Join(err, failed)
-		}
+		err = errors.Join(err, failed)
 	}
 	return wait, err
+}
+
+// workOn runs some jobs, and returns the result of each. All messages go first, so that a raid's do not wait for
+// the scans that follow them. It pauses after each step for as long as that took, which leaves a CPU half free.
+func workOn(ctx context.Context, e *engine.Engine, jobs []purgeJob) map[purgeJob]error {
+	results := map[purgeJob]error{}
+	for _, job := range jobs {
+		_, results[job] = job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ engine.Receipt) bool {
+			return retry.Sleep(ctx, took) == nil
+		})
+	}
+	for _, job := range jobs {
+		if results[job] != nil {
+			continue
+		}
+		began := time.Now()
+		_, results[job] = job.removeRest(ctx, e)
+		_ = retry.Sleep(ctx, time.Since(began)) // the next step reports the end of ctx
+	}
+	return results
 }
 
 func removeJob(ctx context.Context, e *engine.Engine, job purgeJob) error {

@@ -111,6 +111,9 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 	if err := engine.AllowFolded(c.Engine, c.Who, c.Room); err != nil {
 		return none, err
 	}
+	if err := c.Engine.PaceNewcomer(ctx, c.Who.User, engine.PaceReactions); err != nil {
+		return none, err
+	}
 	of, key := c.OfMessage(), c.Who.User.String()
 	if _, _, err := tallyOf(c.Engine, of); err != nil { // or the committer might have to build it
 		return none, err

@@ -97,7 +97,7 @@ func MembersManage(e *engine.Engine, room engine.ID) (bool, error) {
 }
 
 // OrAsMember returns the result of a check of rights, but lifts a refusal if the room has
-// RuleMembersManage and the caller may post in it. The rule does not apply to guests, or in app mode.
+// RuleMembersManage and the caller may post in it. The rule does not apply to guests and newcomers, or in app mode.
 func OrAsMember(e *engine.Engine, who *engine.Identity, room engine.ID, checked error) error {
 	if !errors.Is(checked, engine.ErrForbidden) || e.AppMode() || e.IsGuest(who.User) {
 		return checked
@@ -105,6 +105,13 @@ func OrAsMember(e *engine.Engine, who *engine.Identity, room engine.ID, checked 
 	if on, err := MembersManage(e, room); err != nil || !on {
 		return engine.FirstError(err, checked)
 	}
-	_, err := e.Authorize(who, room, engine.RightPost)
+	probation, err := e.ProbationOf(e.Store(), who.User)
+	if err != nil {
+		return err
+	}
+	if probation.Active {
+		return probation.Refusal("manage rooms")
+	}
+	_, err = e.Authorize(who, room, engine.RightPost)
 	return err
 }

@@ -8,17 +8,19 @@ import (
 )
 
 // Operand is an argument in a command's ArgsUsage: USER, [SESSION] if it is optional,
-// user|admin if it is one of several words.
+// user|admin if it is one of several words, USER... if it is the last and may be repeated.
 type Operand struct {
 	Name     string
 	optional bool
+	repeats  bool
 }
 
 // Operands returns the arguments in a command's ArgsUsage.
 func Operands(c *cli.Command) (list []Operand) {
 	for word := range strings.FieldsSeq(c.ArgsUsage) {
 		name := strings.Trim(word, "[]")
-		list = append(list, Operand{name, name != word})
+		single, repeats := strings.CutSuffix(name, "...")
+		list = append(list, Operand{Name: single, optional: name != word, repeats: repeats})
 	}
 	return list
 }
@@ -43,6 +45,9 @@ func (o Operand) named(word string) bool {
 func CheckArguments(c *cli.Context) error {
 	operands, usage := Operands(c.Command), strings.TrimRight(commandPath(c)+" [flags] "+c.Command.ArgsUsage, " ")
 	words := c.Args().Slice()
+	for len(operands) > 0 && len(operands) < len(words) && operands[len(operands)-1].repeats {
+		operands = append(operands, operands[len(operands)-1])
+	}
 	for i, o := range operands {
 		if i == len(words) {
 			if o.optional {

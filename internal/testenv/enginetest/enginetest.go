@@ -134,6 +134,16 @@ func (n *Node) AddUser(name string) *engine.Identity {
 	return who
 }
 
+// AddNewcomer is AddUser for a stranger. It needs only an engine, with open registration.
+func AddNewcomer(t testing.TB, e *engine.Engine, name string) engine.User {
+	t.Helper()
+	user, _, _, err := accounts.Register(context.Background(), e, accounts.Registering{Username: name, Password: "password-" + name, Stranger: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return user
+}
+
 // AddAdmin creates an administrator with the password "password-"+name, and signs them in.
 func (n *Node) AddAdmin(name string) *engine.Identity {
 	n.t.Helper()

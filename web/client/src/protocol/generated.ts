@@ -426,7 +426,7 @@ export interface Call {
   /** The ID of the last call that has ended in a direct room. When it grows, the call that you joined is over */
   previous?: string;
   /** Says why they may not do more. busy means that they are in too many other calls. lost means that a direct call has just ended, and that the next can start in a few seconds */
-  reason?: "forbidden" | "archived" | "removed" | "muted" | "cannot_post" | "full" | "busy" | "slow_mode" | "lost";
+  reason?: "forbidden" | "archived" | "removed" | "muted" | "cannot_post" | "full" | "busy" | "slow_mode" | "newcomer" | "newcomer_pause" | "lost";
   /** Lists up to 100 members whom a moderator has removed. Only moderators see it */
   removed?: CallParticipant[];
   /** The caller's devices should ring; with no participants, this node is behind or the call is ending */
@@ -1469,6 +1469,8 @@ export interface Invitation {
   guest?: boolean;
   /** Absent: it was not to be sent by e-mail, or v0.7.0 has created it */
   mail?: MailOutcome;
+  /** Any number of people may use it, and their accounts are newcomers */
+  public?: boolean;
   /** How many of several people have used it; absent: none */
   taken?: number;
   /** How many people may use it; absent: one */
@@ -2019,6 +2021,95 @@ export interface NewToken {
 /** A new username */
 export interface NewUsername {
   username: string;
+}
+
+/** An account whose wait has not ended */
+export interface Newcomer {
+  user: User;
+  joined_at: string;
+  /** From the server, without a purge */
+  banned?: boolean;
+  /** Absent if they have not posted in a public room */
+  first_post?: NewcomerPost;
+  /** Absent until their first post */
+  wait_ends_at?: string;
+}
+
+/** A page of newcomers */
+export interface NewcomerList {
+  items: Newcomer[];
+  next: string | null;
+  status: NewcomerStatus;
+}
+
+/** The beginning of a newcomer's message in a public room */
+export interface NewcomerPost {
+  id: string;
+  room: string;
+  room_name: string;
+  at: string;
+  /** Its first 300 bytes, as they are now */
+  body: string;
+  deleted?: boolean;
+  /** How many it has */
+  files?: number;
+  room_title?: string;
+}
+
+/** Names the newcomers to ban permanently, and whose messages to delete */
+export interface NewcomerPurge {
+  users: string[];
+  /** Keeps strangers from registering for a day, from the networks where these accounts did. Nobody who has an account notices it */
+  ban_networks?: boolean;
+  reason?: string;
+}
+
+/** What a purge has done so far */
+export interface NewcomerPurgeResult {
+  /** Accounts */
+  banned: number;
+  /** Messages */
+  deleted: number;
+  /** Otherwise the server deletes the rest in the background */
+  finished: boolean;
+  /** Counts the networks that were banned. It leaves out the caller's own, those of proxies, and those of accounts that are older than a day */
+  networks: number;
+}
+
+/** What limits a new account until its wait ends, or a moderator trusts it */
+export interface NewcomerRights {
+  /** What is left of the wait. It starts with the first post outside of direct rooms */
+  wait_ms: number;
+  /** The wait has started */
+  posted: boolean;
+  /** Those in which the caller has posted, without direct ones */
+  rooms: string[];
+  max_rooms: number;
+  /** Bytes of a file */
+  max_upload: number;
+  /** How much longer a moderator's pause keeps all newcomers from posting */
+  paused_ms?: number;
+}
+
+/** What applies to all newcomers */
+export interface NewcomerStatus {
+  /** From the first post; 0: there are no newcomers */
+  wait_s: number;
+  /** Counts the networks of banned newcomers from which no stranger can register now */
+  banned_networks: number;
+  /** Absent if there is no pause */
+  paused_until?: string;
+}
+
+/** Names the newcomers to trust */
+export interface NewcomerTrust {
+  users: string[];
+}
+
+/** How long newcomers wait after their first post */
+export interface NewcomerWait {
+  /** At most 30 days. 0 ends the wait of all newcomers, and makes no new ones */
+  wait_s: number | null;
 }
 
 /** Something that is wrong now. Its texts are in English, with commands in backticks */
@@ -2785,6 +2876,8 @@ export interface Rights {
   factor_missing?: boolean;
   /** Set if the room lets members add people, pin and set the topic */
   members_manage?: boolean;
+  /** Set outside of rooms while the caller is one. The notice trusted reports its end */
+  newcomer?: NewcomerRights;
   /** Set outside of rooms if the app has turned direct rooms off for the caller */
   no_direct_rooms?: boolean;
   /** How long slow mode makes the caller's next post wait */
@@ -3644,6 +3737,11 @@ export interface ServerThreadUpdated {
   thread?: Thread;
 }
 
+/** You are no longer a newcomer: load your rights again */
+export interface ServerTrusted {
+  type: "trusted";
+}
+
 /** A user is typing; in rooms of more than 250 members, how many users are. Where 32 or more sessions are connected it may be delayed by up to 250 ms */
 export interface ServerTyping {
   type: "typing";
@@ -3806,6 +3904,12 @@ export interface ThreadState {
   mentions: number;
   /** The user's marker of the thread */
   last_read?: string;
+}
+
+/** The result of trusting newcomers */
+export interface TrustResult {
+  /** Without the accounts that were not newcomers */
+  trusted: number;
 }
 
 /** Files to sign */
@@ -4016,5 +4120,6 @@ export type ServerFrame =
   | ServerSignal
   | ServerThreadChanged
   | ServerThreadUpdated
+  | ServerTrusted
   | ServerTyping
   | ServerUserUpdated;

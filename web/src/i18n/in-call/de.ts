@@ -82,6 +82,8 @@ export const words: CallWords = {
     cannot_post: "Nur wer in diesem Raum schreiben darf, kann sprechen oder einen Anruf starten. Du kannst bei Anrufen zuhören.",
     full: "Dieser Anruf ist voll. Versuche es erneut, wenn jemand gegangen ist.",
     busy: "Du bist in anderen Tabs oder auf anderen Geräten in zu vielen Anrufen. Verlasse zuerst einen.",
+    newcomer: "Neue Konten können noch keinen Anruf starten. Du kannst Anrufen beitreten, die andere starten.",
+    newcomer_pause: "Die Moderation hat neue Konten für bis zu eine Stunde pausiert. Du kannst zuhören.",
     slow_mode: "Dieser Raum ist im langsamen Modus. Du kannst einen Anruf starten, sobald du wieder schreiben darfst.",
     offline: "Der Server ist nicht erreichbar. Prüfe deine Verbindung und versuche es erneut.",
     off: "Anrufe sind auf diesem Server ausgeschaltet. Ein Administrator kann sie einschalten.",

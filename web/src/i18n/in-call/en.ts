@@ -80,6 +80,8 @@ export const en = {
     cannot_post: "Only people who can post in this room can speak or start a call. You can listen to their calls.",
     full: "This call is full. Try again when somebody has left.",
     busy: "You’re in too many calls in other tabs or on other devices. Leave one first.",
+    newcomer: "New accounts cannot start a call yet. You can join calls that others start.",
+    newcomer_pause: "A moderator has paused new accounts for up to an hour. You can listen.",
     slow_mode: "This room is in slow mode. You can start a call when you can post again.",
     offline: "The server can’t be reached. Check your connection and try again.",
     off: "Calls are turned off on this server. An administrator can turn them on.",

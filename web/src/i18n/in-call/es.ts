@@ -82,6 +82,8 @@ export const words: CallWords = {
     cannot_post: "Solo quienes pueden publicar en esta sala pueden hablar o iniciar una llamada. Puedes escuchar sus llamadas.",
     full: "La llamada está llena. Reinténtalo cuando alguien salga.",
     busy: "Estás en demasiadas llamadas en otras pestañas o dispositivos. Sal primero de una.",
+    newcomer: "Las cuentas nuevas aún no pueden iniciar llamadas. Puedes unirte a las que inicien otras personas.",
+    newcomer_pause: "La moderación ha pausado las cuentas nuevas durante una hora como máximo. Puedes escuchar.",
     slow_mode: "Esta sala está en modo lento. Podrás iniciar una llamada cuando puedas volver a publicar.",
     offline: "No se puede contactar con el servidor. Revisa tu conexión y reinténtalo.",
     off: "Las llamadas están desactivadas en este servidor. Un administrador puede activarlas.",

@@ -82,6 +82,8 @@ export const words: CallWords = {
     cannot_post: "Seules les personnes pouvant écrire dans ce salon peuvent parler ou lancer un appel. Vous pouvez les écouter.",
     full: "Cet appel est complet. Réessayez quand quelqu’un sera parti.",
     busy: "Vous participez à trop d’appels dans d’autres onglets ou appareils. Quittez-en un d’abord.",
+    newcomer: "Les nouveaux comptes ne peuvent pas encore lancer d’appel. Vous pouvez rejoindre ceux des autres.",
+    newcomer_pause: "La modération a mis les nouveaux comptes en pause pour une heure au plus. Vous pouvez écouter.",
     slow_mode: "Ce salon est en mode lent. Vous pourrez lancer un appel quand vous pourrez de nouveau écrire.",
     offline: "Le serveur est injoignable. Vérifiez votre connexion et réessayez.",
     off: "Les appels sont désactivés sur ce serveur. Un administrateur peut les activer.",
