@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -14,7 +15,9 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/audit"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv"
@@ -22,9 +25,13 @@ import (
 
 // moderate calls an operation of package moderation.
 func (n *node) moderate(who *engine.Identity, id string, room, message engine.ID, input string) (any, error) {
-	ops := moderation.Feature.Operations
+	return n.operate(id, &feature.Call{Who: who, Room: room, Message: message, Admin: who.Operator}, input)
+}
+
+func (n *node) operate(id string, call *feature.Call, input string) (any, error) {
+	ops := slices.Concat(moderation.Feature.Operations, accounts.Feature.Operations)
 	op := ops[slices.IndexFunc(ops, func(op feature.Operation) bool { return op.ID == id })]
-	call := &feature.Call{Engine: n.Engine, Who: who, Room: room, Message: message, Admin: who.Operator}
+	call.Engine = n.Engine
 	return op.Serve(n.t.Context(), call, func(into any) error { return json.Unmarshal([]byte(input), into) })
 }
 
@@ -33,7 +40,8 @@ type moderationModel struct {
 	users              []*engine.Identity
 	room               engine.ID
 	roles              map[int]engine.Role
-	banned, posted     map[int]bool // posted: in slow mode
+	staff              map[int]string // the role on the server, of moderators and administrators
+	banned, posted     map[int]bool   // posted: in slow mode
 	announcement, slow bool
 	messages           []engine.ID
 	authors            map[engine.ID]int // of those that are not deleted
@@ -41,6 +49,10 @@ type moderationModel struct {
 	reactions          map[userAndID]bool // all with one emoji
 	edits              map[int]int        // in slow mode, since the user's last post in it
 	audited            int
+}
+
+func (m *moderationModel) moderates(user int) bool {
+	return m.roles[user] >= engine.RoleModerator || m.staff[user] != ""
 }
 
 func (m *moderationModel) remove(id engine.ID) {
@@ -53,7 +65,7 @@ func (m *moderationModel) remove(id engine.ID) {
 // whether the model permits it, and what the node said.
 func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.RightName, permitted bool, err error) {
 	ctx, who, other := n.t.Context(), m.users[user], 1+rng.IntN(len(m.users)-1)
-	role, moderator := m.roles[user], m.roles[user] >= engine.RoleModerator
+	role, moderator, admin := m.roles[user], m.moderates(user), m.staff[user] == "admin"
 	id := m.messages[len(m.messages)-1-rng.IntN(min(8, len(m.messages)))]
 	author, exists := m.authors[id]
 	audit := func(changes bool) {
@@ -61,7 +73,22 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 			m.audited++
 		}
 	}
-	switch d := rng.IntN(28); {
+	switch d := rng.IntN(31); {
+	case d >= 29:
+		rank := []string{"user", "user", "moderator", "moderator", "admin"}[rng.IntN(5)]
+		_, err = n.operate("adminChangeUser", &feature.Call{Who: engine.TheOperator, Admin: true, User: m.users[other].User}, `{"role":"`+rank+`"}`)
+		permitted = true
+		m.staff[other] = rank
+		if rank == "user" {
+			delete(m.staff, other)
+		}
+	case d == 28: // a ban from the server, which is lifted at once
+		ban := engine.Ban{User: m.users[other].User}
+		_, err = bans.Ban(ctx, n.Engine, who, ban)
+		permitted = admin && m.staff[other] != "admin" || m.staff[user] != "" && m.staff[other] == ""
+		if err == nil {
+			_, err = bans.Unban(ctx, n.Engine, who, ban)
+		}
 	case d < 6:
 		waits := m.slow && m.posted[user] && !moderator
 		var posted engine.Message
@@ -98,7 +125,10 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 	case d < 13:
 		purge := rng.IntN(2) == 0
 		_, err = n.moderate(who, "banFromRoom", m.room, engine.ID{}, fmt.Sprintf(`{"user":"user%d","delete_messages":%v}`, other, purge))
-		if permitted = moderator && user != other && (user == 0 || m.roles[other] < engine.RoleModerator); permitted {
+		outranks := user == 0 || admin || !m.moderates(other)
+		mayPurge := admin || role >= engine.RoleModerator // nobody is a newcomer
+		permitted = moderator && user != other && outranks && (!purge || mayPurge)
+		if permitted {
 			audit(purge || !m.banned[other])
 			m.banned[other], m.roles[other] = true, engine.RoleNone
 			maps.DeleteFunc(m.reactions, func(r userAndID, _ bool) bool { return purge && r.user == other })
@@ -121,7 +151,7 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 		}
 	case d < 18 && exists:
 		_, err = n.moderate(who, "dismissReport", m.room, id, "")
-		if permitted = moderator && author != user; permitted {
+		if permitted = moderator && (author != user || admin); permitted {
 			before := len(m.reports)
 			maps.DeleteFunc(m.reports, func(r userAndID, _ bool) bool { return r.id == id })
 			audit(len(m.reports) < before)
@@ -143,7 +173,7 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 			audit(len(m.reactions) < before)
 		}
 	case d >= 20 && exists: // its author edits it twice
-		trusted := m.roles[author] >= engine.RoleModerator
+		trusted := m.moderates(author)
 		for range 2 {
 			_, _, err = n.Edit(ctx, m.users[author], m.room, id, "edited")
 			counts := m.slow && !trusted
@@ -157,9 +187,8 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 		if permitted = exists && (moderator || author == user && role != engine.RoleNone); permitted {
 			audit(author != user)
 			open := maps.Clone(m.reports)
-			if m.remove(id); author == user {
-				m.reports = open
-			}
+			m.remove(id)
+			m.reports = open // they stay until they are closed
 		}
 	}
 	return right, permitted, err
@@ -167,7 +196,7 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 
 func (m *moderationModel) compare(t *testing.T, n *node) {
 	t.Helper()
-	bans, err := n.moderate(engine.TheOperator, "listRoomBans", m.room, engine.ID{}, "")
+	roomBans, err := n.moderate(engine.TheOperator, "listRoomBans", m.room, engine.ID{}, "")
 	check(t, err)
 	listed, err := n.moderate(engine.TheOperator, "listReports", engine.ID{}, engine.ID{}, "")
 	check(t, err)
@@ -177,7 +206,7 @@ func (m *moderationModel) compare(t *testing.T, n *node) {
 		return slices.IndexFunc(m.users, func(who *engine.Identity) bool { return who.User == id })
 	}
 	banned, reports := map[int]bool{}, map[userAndID]bool{}
-	for _, b := range bans.(moderation.RoomBanList).Items {
+	for _, b := range roomBans.(moderation.RoomBanList).Items {
 		banned[index(b.User.ID)] = true
 	}
 	for _, item := range listed.(moderation.ReportList).Items {
@@ -187,6 +216,12 @@ func (m *moderationModel) compare(t *testing.T, n *node) {
 	}
 	if !maps.Equal(banned, m.banned) || !maps.Equal(reports, m.reports) || len(entries) != m.audited {
 		t.Fatalf("bans %v, reports %v and %d audit entries; want %v, %v and %d", banned, reports, len(entries), m.banned, m.reports, m.audited)
+	}
+	for user, who := range m.users {
+		u, err := n.store.User(who.User)
+		if want := cmp.Or(m.staff[user], "user"); err != nil || u.Role != want {
+			t.Fatalf("user %d has the role %s, want %s: %v", user, u.Role, want, err)
+		}
 	}
 	for _, id := range m.messages {
 		got, err := n.store.Message(m.room, id, engine.ID{})
@@ -208,8 +243,8 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// Users post, edit, react, join, ban, report and change rules, each time on a random one of three nodes. The node must
-// permit exactly what a plain model permits, and must have announced that in the user's rights.
+// Users post, edit, react, join, ban, report, change rules and change ranks, each time on a random one of three nodes.
+// The node must permit exactly what a plain model permits, and must have announced that in the user's rights.
 func TestModerationModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
@@ -231,6 +266,7 @@ func moderateRandomly(t *testing.T, rng *rand.Rand) {
 		feature.WatchWithdrawals(n.Node.Engine, moderation.Feature)
 	}
 	m := &moderationModel{roles: map[int]engine.Role{0: engine.RoleOwner}, banned: map[int]bool{}, posted: map[int]bool{}, reports: map[userAndID]bool{}}
+	m.staff = map[int]string{}
 	m.reactions, m.edits = map[userAndID]bool{}, map[int]int{}
 	for i := range 5 {
 		m.users = append(m.users, first.AddUser(fmt.Sprint("user", i)))

@@ -49,7 +49,7 @@ func (e *Engine) holdsRole(in Reader, who *Identity, has func(*User) bool) error
 	return e.adminWithheld(who.User, who)
 }
 
-// AdminCondition returns why an administrator may not use their role now; they then count as a member. who
+// AdminCondition returns why one of the staff may not use their role now; they then count as a member. who
 // is nil where the account decides, whatever its token. A feature sets it in its Slot. It also runs in the
 // committer and for cached reads, so it must be quick.
 type AdminCondition func(e *Engine, user ID, who *Identity) error
@@ -64,7 +64,13 @@ func (e *Engine) adminWithheld(user ID, who *Identity) error {
 // trustedAccount reports whether an account is exempt from the limits on people. That cannot depend on a
 // token: any node may end the account's stream, and then decides about its mentions.
 func (e *Engine) trustedAccount(u *User) bool {
-	return u.Bot || u.Admin() && e.adminWithheld(u.ID, nil) == nil
+	return u.Bot || e.grantedRank(u) >= RankModerator && e.adminWithheld(u.ID, nil) == nil
+}
+
+// streamsFreely is trustedAccount without moderators. Streamed text reaches no hook, log or webhook, so that
+// exemption is for the people who run the server.
+func (e *Engine) streamsFreely(u *User) bool {
+	return (u.Bot || u.Admin()) && e.trustedAccount(u)
 }
 
 // Manage is WriteSized for administration. It checks the caller's right again in the

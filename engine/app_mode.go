@@ -72,7 +72,7 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 	case a == ActPost || a == ActReact:
 		return e.mayContactInApp(who, r)
 	case a == ActLeave && r.Direct:
-	case a == ActLeave || a == ActRename || a == ActOpen || a == ActInvite || a == ActPromote || a == ActRemove || a == ActDeleteRoom:
+	case a == ActLeave || a == ActRename || a == ActHide || a == ActOpen || a == ActInvite || a == ActPromote || a == ActRemove || a == ActDeleteRoom:
 		if e.Restricted(who) {
 			return errBackendOnly
 		}

@@ -88,6 +88,7 @@ func WithAudit(ctx context.Context, entry *AuditEntry) context.Context {
 func Auditing(ctx context.Context, who *Identity, entry AuditEntry) context.Context {
 	if a := auditOf(ctx); a != nil {
 		a.entry.User = entry.User
+		a.entry.Room = firstID(entry.Room, a.entry.Room)
 		if a.entry.Details == nil {
 			a.entry.Details = entry.Details
 		}

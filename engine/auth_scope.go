@@ -8,7 +8,7 @@ type TokenScope struct {
 	ReadOnly bool `json:"read_only,omitempty"`
 	Rooms    []ID `json:"rooms,omitempty"` // in order; empty: all
 	Backend  bool `json:"backend,omitempty"`
-	// Delegated is set for a program that acts for a person. It has their roles in rooms, but not that of administrator.
+	// Delegated is set for a program that acts for a person. It has their roles in rooms, but not that of administrator or moderator.
 	Delegated bool `json:"-"`
 }
 

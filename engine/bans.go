@@ -19,7 +19,7 @@ type Ban struct {
 	Reason    string `json:"reason"`
 	CreatedAt Time   `json:"created_at"`
 	Until     Time   `json:"until,omitzero"` // the end; absent if the ban is permanent
-	By        ID     `json:"by,omitzero"`    // the administrator who created it; absent if the operator did
+	By        ID     `json:"by,omitzero"`    // the administrator or moderator who created it; absent if the operator did
 }
 
 // InForce reports whether a ban has not expired.

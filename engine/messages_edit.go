@@ -202,10 +202,10 @@ func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receip
 		return Receipt{}, err
 	}
 	if m.User != who.User {
-		ctx = Auditing(ctx, who, AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
+		ctx = Auditing(ctx, who, AuditEntry{Action: "delete_message", Room: room, User: m.User, Object: id.String()})
 	}
 	return e.Write(ctx, func(b *Batch) error {
-		if hook := Slot[func(*Batch, ID, MessageRef) error](e).Load(); hook != nil && m.User == who.User { // feature.WithdrawalHook
+		if hook := Slot[func(*Batch, ID, MessageRef) error](e).Load(); hook != nil { // feature.WithdrawalHook
 			if err := (*hook)(b, who.User, MessageRef{room, id}); err != nil {
 				return err
 			}

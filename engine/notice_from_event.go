@@ -86,6 +86,9 @@ func (e *Engine) entry(c committed) *entry {
 	case *NetBanned:
 		en.banned = networkOf(p.Network)
 	case *RecordSet:
+		if p.Type == RecordModerator { // it may arrive from another node later than its UserUpdated
+			e.presence.renamed(c.User)
+		}
 		if en.deliveries, err = e.past(c.Event); err == nil && p.Type == SessionEnds.Name {
 			en.revoke = &revocation{user: c.User}
 			en.revoke.issued, _, err = SessionEnds.GetOf(e.store, c.User, "")

@@ -14,7 +14,8 @@ const (
 	ActEditOwn
 	ActDeleteOwn
 	ActDeleteOthers
-	ActRename // name, topic, making private
+	ActRename // name, topic, data, avatar, rules
+	ActHide   // make a public room private, which only an owner can undo
 	ActOpen   // make a private room public, with its whole past
 	ActInvite // give the role of member
 	ActPromote
@@ -27,31 +28,35 @@ const (
 type rule struct {
 	role     Role // the lowest role in the room that may do it
 	stranger bool // in public rooms, users who are not members may do it too
-	admin    bool // in public rooms, server administrators may do it too
+	rank     Rank // in public rooms, the lowest rank on the server that may do it without that role
 	direct   bool // possible in direct rooms
 	archived bool // possible in archived rooms
 }
 
+// noRank is above all ranks, for an action that needs a role in the room.
+const noRank = RankAdmin + 1
+
 // permissions is the complete table. A user who is not a member cannot distinguish a
-// private room from one that does not exist; nor can an administrator.
+// private room from one that does not exist; nor can the server's staff.
 var permissions = map[action]rule{
-	//                least role     stranger admin direct archived
-	ActRead:         {RoleMember, true, true, true, true},
-	ActJoin:         {RoleMember, true, true, false, false},
-	ActLeave:        {RoleMember, false, false, true, true},
-	ActPost:         {RoleMember, false, false, true, false},
-	ActReact:        {RoleMember, false, false, true, false},
-	ActSignal:       {RoleMember, false, false, true, true},
-	ActEditOwn:      {RoleMember, false, false, true, false},
-	ActDeleteOwn:    {RoleMember, false, false, true, true},
-	ActDeleteOthers: {RoleModerator, false, true, false, true},
-	ActRename:       {RoleModerator, false, true, false, false},
-	ActOpen:         {RoleOwner, false, false, false, false},
-	ActInvite:       {RoleModerator, false, true, false, false},
-	ActPromote:      {RoleOwner, false, true, false, false},
-	ActRemove:       {RoleModerator, false, true, false, true},
-	ActDeleteRoom:   {RoleOwner, false, true, false, true},
-	ActModerate:     {RoleModerator, false, true, false, false},
+	//                least role stranger rank direct archived
+	ActRead:         {RoleMember, true, RankModerator, true, true},
+	ActJoin:         {RoleMember, true, RankModerator, false, false},
+	ActLeave:        {RoleMember, false, noRank, true, true},
+	ActPost:         {RoleMember, false, noRank, true, false},
+	ActReact:        {RoleMember, false, noRank, true, false},
+	ActSignal:       {RoleMember, false, noRank, true, true},
+	ActEditOwn:      {RoleMember, false, noRank, true, false},
+	ActDeleteOwn:    {RoleMember, false, noRank, true, true},
+	ActDeleteOthers: {RoleModerator, false, RankModerator, false, true},
+	ActRename:       {RoleModerator, false, RankModerator, false, false},
+	ActHide:         {RoleModerator, false, RankAdmin, false, false},
+	ActOpen:         {RoleOwner, false, noRank, false, false},
+	ActInvite:       {RoleModerator, false, RankModerator, false, false},
+	ActPromote:      {RoleOwner, false, RankAdmin, false, false},
+	ActRemove:       {RoleModerator, false, RankModerator, false, true},
+	ActDeleteRoom:   {RoleOwner, false, RankAdmin, false, true},
+	ActModerate:     {RoleModerator, false, RankModerator, false, false},
 }
 
 var (
@@ -60,21 +65,21 @@ var (
 )
 
 // allow applies the table.
-func allow(a action, r Room, role Role, admin bool) error {
-	err := allowRole(a, r, role, admin)
+func allow(a action, r Room, role Role, rank Rank) error {
+	err := allowRole(a, r, role, rank)
 	if err == nil && r.Archived && !permissions[a].archived {
 		err = ErrArchived
 	}
 	return err
 }
 
-func allowRole(a action, r Room, role Role, admin bool) error {
+func allowRole(a action, r Room, role Role, rank Rank) error {
 	p := permissions[a]
 	if r.Private || r.Direct {
 		if role == RoleNone {
 			return ErrNotFound
 		}
-	} else if (p.stranger && role == RoleNone) || (p.admin && admin) {
+	} else if (p.stranger && role == RoleNone) || rank >= p.rank {
 		return nil
 	}
 	if role == RoleNone && a == ActPost {
@@ -113,20 +118,22 @@ func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
 	if err := e.allowGuest(who.User, a, role); err != nil {
 		return Room{}, RoleNone, err
 	}
-	admin := false
-	if permissions[a].admin && role < RoleOwner {
+	rank := RankMember
+	if permissions[a].rank != noRank && role < RoleOwner {
 		u, err := e.store.User(who.User)
 		if err != nil {
 			return Room{}, RoleNone, err
 		}
-		admin = u.Admin() && !who.scope.delegated()
+		if !who.scope.delegated() {
+			rank = e.grantedRank(&u)
+		}
 	}
-	if admin && !r.Private && !r.Direct && allowRole(a, r, role, false) != nil { // only the server's role permits it
+	if rank >= permissions[a].rank && !r.Private && !r.Direct && allowRole(a, r, role, RankMember) != nil { // only the rank permits it
 		if err := e.adminWithheld(who.User, who); err != nil {
 			return r, role, err
 		}
 	}
-	if err = allow(a, r, role, admin); err == nil {
+	if err = allow(a, r, role, rank); err == nil {
 		err = e.allowByRules(who, a, r, role)
 	}
 	return r, role, err
@@ -146,11 +153,11 @@ type Right int
 const (
 	RightRead     = Right(ActRead)
 	RightPost     = Right(ActPost)         // members, unless their partner in a direct room blocks them
-	RightModerate = Right(ActModerate)     // moderators, owners and, in public rooms, administrators
+	RightModerate = Right(ActModerate)     // moderators, owners and, in public rooms, the server's staff
 	RightDelete   = Right(ActDeleteOthers) // the same people, to delete messages of others
 	RightChange   = Right(ActRename)       // the same people, but in app mode only administrators
 	RightRemove   = Right(ActRemove)       // to remove a member without a role: as RightChange
-	RightPromote  = Right(ActPromote)      // to give or take a role: as RightChange, but not moderators
+	RightPromote  = Right(ActPromote)      // to give or take a role: as RightChange, but no kind of moderator
 )
 
 // Authorize returns a room if the caller has a right in it, or why they do not. The operator has

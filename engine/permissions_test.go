@@ -31,6 +31,7 @@ func TestPermissions(t *testing.T) {
 		{ActDeleteOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
 		{ActDeleteOthers, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{ActRename, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActHide, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{ActModerate, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{ActOpen, [8]int{no, no, no, ok, no, no, no, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{ActInvite, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
@@ -40,7 +41,7 @@ func TestPermissions(t *testing.T) {
 	} {
 		for kind, want := range map[*Room][8]int{&public: c.public, &private: c.private, &direct: c.direct} {
 			for i, w := range want {
-				err := allow(c.act, *kind, Role(i%4), i >= 4)
+				err := allow(c.act, *kind, Role(i%4), []Rank{RankMember, RankAdmin}[i/4])
 				got := ok
 				if errors.Is(err, ErrNotFound) {
 					got = hidden
@@ -55,18 +56,37 @@ func TestPermissions(t *testing.T) {
 	}
 	for act := range permissions {
 		may := slices.Contains([]action{ActRead, ActLeave, ActSignal, ActDeleteOwn, ActDeleteOthers, ActRemove, ActDeleteRoom}, act)
-		err := allow(act, Room{Archived: true}, RoleOwner, true)
+		err := allow(act, Room{Archived: true}, RoleOwner, RankAdmin)
 		if (err == nil) != may || (!may && AsError(err).Code != CodeConflict) {
 			t.Errorf("action %d in an archived room: %v", act, err)
 		}
-		if err := allow(act, Room{Private: true, Archived: true}, RoleNone, true); !errors.Is(err, ErrNotFound) {
+		if err := allow(act, Room{Private: true, Archived: true}, RoleNone, RankAdmin); !errors.Is(err, ErrNotFound) {
 			t.Errorf("I9: action %d in a stranger's archived room: %v", act, err)
 		}
 	}
-	if err := allow(ActPost, public, RoleNone, false); !errors.Is(err, ErrForbidden) || !strings.Contains(err.Error(), "join") {
+	if err := allow(ActPost, public, RoleNone, RankMember); !errors.Is(err, ErrForbidden) || !strings.Contains(err.Error(), "join") {
 		t.Errorf("a stranger's post is refused without the remedy: %v", err)
 	}
-	if len(permissions) != 16 {
-		t.Errorf("the table has %d actions, this test 16", len(permissions))
+	if len(permissions) != 17 {
+		t.Errorf("the table has %d actions, this test 17", len(permissions))
+	}
+}
+
+// The rank of moderator adds five actions to a member's, and only in public rooms.
+func TestPermissionsOfServerModerators(t *testing.T) {
+	t.Parallel()
+	added := []action{ActDeleteOthers, ActRename, ActInvite, ActRemove, ActModerate}
+	for act := range permissions {
+		for _, room := range []Room{{}, {Private: true}, {Private: true, Direct: true}} {
+			for role := RoleNone; role <= RoleOwner; role++ {
+				want := allow(act, room, role, RankMember)
+				if !room.Private && slices.Contains(added, act) {
+					want = nil
+				}
+				if got := allow(act, room, role, RankModerator); got != want {
+					t.Errorf("action %d in %+v as %q: %v, want %v", act, room, role, got, want)
+				}
+			}
+		}
 	}
 }

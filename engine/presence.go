@@ -335,18 +335,20 @@ func roomIDs(rooms []*room) []ID {
 }
 
 // tellOnce sends a notice to the sessions of several rooms, and the watching ones of a user, once to each.
+// A UserNotice has the user's role, so it reaches all their sessions.
 func (h *hub) tellOnce(rooms []ID, user ID, notice any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.mark++
 	d := &delivery{notice: notice, bulk: true}
 	h.tellOnceLocked(rooms, nil, d)
+	_, isName := notice.(*UserNotice)
 	for _, s := range h.users[user] {
-		if s.watch != nil {
+		if s.watch != nil || isName {
 			h.onceLocked(d, s)
 		}
 	}
-	if _, isName := notice.(*UserNotice); isName {
+	if isName {
 		h.tellNameWatchersLocked(user, d)
 	}
 }

@@ -256,7 +256,7 @@ func (s *streams) watch(m Message, local bool) {
 		doubted: local || s.engine.cfg.Peers == nil,            // another node may know of a membership that this one lacks
 		lacking: !local && now.Sub(m.At.Std()) > announceEvery, // else an announcement is due soon
 	}
-	if u, err := s.engine.store.User(m.User); err == nil && !s.engine.trustedAccount(&u) {
+	if u, err := s.engine.store.User(m.User); err == nil && !s.engine.streamsFreely(&u) {
 		st.until = now.Add(personStream) // or people could show text that no log, search or webhook has
 	}
 	s.mu.Lock()

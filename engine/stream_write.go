@@ -37,7 +37,7 @@ var (
 func (e *Engine) streamLimit(user ID) (int, error) {
 	u, err := e.store.User(user)
 	switch {
-	case err != nil || e.trustedAccount(&u):
+	case err != nil || e.streamsFreely(&u):
 		return streamsPerBot, err
 	case e.cfg.BeforePost != nil: // readers would see the deltas before the hook does
 		return 0, &Error{Code: CodeForbidden, Message: "this server checks messages before they are shown, so only bots and administrators may stream"}

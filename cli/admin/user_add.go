@@ -28,7 +28,7 @@ func userAddCommand() *cli.Command {
 			"Examples:\n   klatch admin user add ada --role admin\n   klatch admin user add reporter --bot",
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "display-name", Usage: "`TEXT` to show in place of the name"},
-			&cli.StringFlag{Name: "role", Usage: "role on the server: `user|admin|guest`", Value: "user"},
+			&cli.StringFlag{Name: "role", Usage: "role on the server: `user|moderator|admin|guest`", Value: "user"},
 			&cli.BoolFlag{Name: "bot", Usage: "a bot account, which signs in with tokens only"},
 			&cli.StringFlag{Name: "sub", Usage: "the `SUBJECT` of your backend's JWTs for this account, which has no password; other commands then accept sub:SUBJECT"},
 		}, passwordFlags()...),
@@ -37,8 +37,8 @@ func userAddCommand() *cli.Command {
 
 func addUser(e *adminCommand) (err error) {
 	n := newAccount{Username: e.Args().First(), DisplayName: e.String("display-name"), Role: e.String("role"), Bot: e.Bool("bot"), Sub: e.String("sub")}
-	if n.Role != "user" && n.Role != "admin" && n.Role != "guest" {
-		return terminal.UsageErrorf(e.Context, "--role: %q is not user, admin or guest", n.Role)
+	if n.Role != "user" && n.Role != "moderator" && n.Role != "admin" && n.Role != "guest" {
+		return terminal.UsageErrorf(e.Context, "--role: %q is not user, moderator, admin or guest", n.Role)
 	}
 	switch {
 	case n.Sub != "" && e.Bool("password-stdin"):

@@ -79,8 +79,9 @@ func userPasswordCommand() *cli.Command {
 
 func userRoleCommand() *cli.Command {
 	return newCommand(&cli.Command{
-		Name: "role", Usage: "make an account a member, an administrator or a guest", ArgsUsage: "USER user|admin|guest",
-		Description: "Example:\n   klatch admin user role ada admin",
+		Name: "role", Usage: "make an account a member, a moderator, an administrator or a guest", ArgsUsage: "USER user|moderator|admin|guest",
+		Description: "A moderator moderates every public room, handles all reports, reads the audit log, and bans people from the server.\n\n" +
+			"Examples:\n   klatch admin user role ada admin\n   klatch admin user role grace moderator",
 	}, func(e *adminCommand) error {
 		role := e.Args().Get(1)
 		return e.changeUser(accountChange{Role: &role}, "has the role "+role)
@@ -124,8 +125,8 @@ func (e *adminCommand) hintNewToken(user string) error {
 		return nil
 	}
 	a, err := fetch[adminAccount](e, resource("user", user))
-	if err != nil || !a.Bot || a.Deleted {
-		return err
+	if err != nil || !a.Bot || a.Deleted { // the change is done, and moderators may not read accounts
+		return nil
 	}
 	return e.printf("its old tokens are invalid: create a new one with klatch admin token add %s", a.Username)
 }

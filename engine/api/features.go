@@ -33,7 +33,7 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 		object: op.Object(), auditAs: op.AuditAs, paged: op.Paged && !op.Whole,
 	}
 	if admin {
-		rt.access = op.Access.BelowAdmin()
+		rt.access = op.AdminAccess()
 	}
 	if admin && !op.AdminOnly() {
 		rt.path = op.AdminPath()

@@ -208,6 +208,19 @@ func TestMCPGrantIsNoAdministrator(t *testing.T) {
 	ann.connectAgent(object{"write": true}).toolShows("post_message", object{"room": "news", "body": "as its owner"}, "as its owner", true)
 }
 
+func TestMCPGrantIsNoModerator(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, nil)
+	n.startOAuth(t)
+	admin, ann := n.admin(t), n.user(t, "ann")
+	admin.do("PATCH", "/admin/users/ann", object{"role": "moderator"}).want(200)
+	admin.room("news", false)
+	admin.do("PATCH", "/rooms/news/rules", object{"announcement": true}).want(200)
+	ann.do("POST", "/rooms/news/join", nil).want(200)
+	ann.toolShows("post_message", object{"room": "news", "body": "hi"}, "announcement room", false)
+	ann.connectAgent(object{"write": true}).toolShows("post_message", object{"room": "news", "body": "hi"}, "announcement room", true)
+}
+
 func TestMCPGrantInAppMode(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, func(c *engine.Config, _ *Config) { c.AppMode = true })

@@ -84,7 +84,7 @@ func TestCrowdCosts(t *testing.T) {
 }
 
 // restrictedScene matches the rows that repeat a call under a rule or a ban.
-var restrictedScene = regexp.MustCompile(`where |announcement|slow mode|from the room|administrator$`)
+var restrictedScene = regexp.MustCompile(`where |announcement|slow mode|from the room|administrator$|it private$|of a (server moderator|bot|network|newcomer)$`)
 
 // leastCaller returns the least privileged caller who succeeds in a public room; a member if nobody does.
 func (p permission) leastCaller() string {

@@ -14,9 +14,12 @@ const (
 	otherToken    = "token elsewhere"
 	backendToken  = "backend"
 	noFactor      = "no factor"
+
+	serverModerator = "server moderator"
+	newcomer        = "newcomer"
 )
 
-var classCallers = []string{guestInside, guestOutside, readOnlyToken, roomToken, otherToken, backendToken, noFactor}
+var classCallers = []string{guestInside, guestOutside, readOnlyToken, roomToken, otherToken, backendToken, noFactor, serverModerator, newcomer}
 
 func isLimited(who string) bool { return who == readOnlyToken || who == roomToken || who == otherToken }
 
@@ -39,6 +42,10 @@ func (s *scene) equipCaller() {
 		s.serverRole(s.caller, "guest")
 	case noFactor:
 		s.serverRole(s.caller, "admin")
+	case serverModerator:
+		s.serverRole(s.caller, "moderator")
+	case newcomer:
+		s.makeNewcomer(s.caller)
 	case readOnlyToken:
 		s.scopeToken(`{"read_only":true}`)
 	case roomToken:

@@ -17,11 +17,14 @@ var refusedBy = map[feature.Access][]string{
 	feature.RoomWrite:  {readOnlyToken},
 	feature.RoomManage: {readOnlyToken, roomToken, otherToken, guestInside},
 	feature.Account:    {readOnlyToken, roomToken, otherToken},
-	feature.AdminRead:  append([]string{roomToken, otherToken}, withoutRole...),
-	feature.Admin:      append([]string{readOnlyToken, roomToken, otherToken}, withoutRole...),
+
+	feature.ModerateRead: append([]string{roomToken, otherToken}, withoutRole...),
+	feature.Moderate:     append([]string{readOnlyToken, roomToken, otherToken}, withoutRole...),
+	feature.AdminRead:    append([]string{serverModerator, roomToken, otherToken}, withoutRole...),
+	feature.Admin:        append([]string{serverModerator, readOnlyToken, roomToken, otherToken}, withoutRole...),
 }
 
-var withoutRole = []string{"stranger", "member", "moderator", "owner", "bot", guestInside, guestOutside, noFactor}
+var withoutRole = []string{"stranger", "member", "moderator", "owner", "bot", guestInside, guestOutside, noFactor, newcomer}
 
 func succeeds(outcome string) bool {
 	return strings.HasPrefix(outcome, "2") || outcome == typeAck || outcome == typePong || outcome == "ready"
@@ -31,7 +34,7 @@ func (p permission) is(classes ...feature.Access) bool { return slices.Contains(
 
 // checkClass compares a row's outcomes with what its class promises. So make docs cannot record a breach.
 func (p permission) checkClass(t *testing.T) {
-	if refusedBy[p.class] == nil || strings.Contains(p.target, "/admin/") && !p.is(feature.AdminRead, feature.Admin) {
+	if refusedBy[p.class] == nil || strings.Contains(p.target, "/admin/") && !p.is(feature.ModerateRead, feature.Moderate, feature.AdminRead, feature.Admin) {
 		t.Fatalf("the class is %q", p.class)
 	}
 	works := false
@@ -72,6 +75,10 @@ func (p permission) mustFail(who string, kind int) bool {
 		return !p.is(feature.Public)
 	case "stranger":
 		return private
+	case serverModerator:
+		return !p.moderatorMay(kind)
+	case newcomer:
+		return p.newcomerMustFail(kind)
 	case guestInside:
 		return strings.HasSuffix(p.target, "/me/username") // a conflict would show which names exist
 	case guestOutside, otherToken:
@@ -88,7 +95,11 @@ func (p permission) mustFail(who string, kind int) bool {
 // mustSucceed reports whether a caller succeeds who has the same rights, apart from the class.
 func (p permission) mustSucceed(who string, kind int) bool {
 	switch {
-	case p.is(feature.AdminRead):
+	case who == serverModerator:
+		return p.moderatorMay(kind)
+	case who == newcomer:
+		return p.newcomerMustSucceed(kind)
+	case p.is(feature.ModerateRead, feature.AdminRead):
 		return who == "operator" || who == backendToken || roomKinds[kind] == "public"
 	case who == guestInside:
 		return succeeds(p.cells["member"][kind])

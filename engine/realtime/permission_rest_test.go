@@ -92,6 +92,8 @@ var restBodies = map[string]string{
 	"PUT /api/v1/rooms/{room}/call/restrictions/{user}":              `{"restriction":"muted"}`,
 	"PUT /api/v1/me/commands":                                        `{"commands":[{"name":"help"}]}`,
 	"POST /api/v1/admin/bans":                                        `{"user":"$target"}`,
+	"POST /api/v1/admin/bans " + ofNetwork:                           `{"network":"203.0.113.0/24"}`,
+	"PATCH /api/v1/rooms/{room} " + makePrivate:                      `{"private":true}`,
 	"POST /api/v1/admin/bans of an administrator":                    `{"user":"administrator"}`,
 	"PATCH /api/v1/admin/users/{user} who is the last administrator": `{"role":"user"}`,
 }
@@ -203,7 +205,7 @@ func (s *scene) victim(p permission) string {
 	if !strings.Contains(p.body(), "$target") {
 		return ""
 	}
-	return s.register(s.fresh("victim")).Username
+	return s.rankedVictim(p).Username
 }
 
 // newcomerFor is a newcomer whom the call may trust or ban. App mode has none, so there it is another user.

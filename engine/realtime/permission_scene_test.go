@@ -188,7 +188,7 @@ func (s *scene) botFor(p permission) {
 
 // isMember reports whether the caller is in the room, also if that is a direct one.
 func (s *scene) isMember() bool {
-	return s.who == "member" || s.who == "bot" || s.who == "banned" || s.who == "revoked" || s.who == guestInside || isLimited(s.who)
+	return s.who == "member" || s.who == "bot" || s.who == "banned" || s.who == "revoked" || s.who == guestInside || s.who == newcomer || isLimited(s.who)
 }
 
 // direct has an author who is new: of two users there is one direct room for ever.
@@ -326,7 +326,7 @@ func (s *scene) prepare(p permission) {
 	case p.variant == "where only administrators may":
 		s.operate("PATCH", "/admin/community", `{"create_rooms":"admins"}`)
 		s.t.Cleanup(func() { s.operate("PATCH", "/admin/community", `{"create_rooms":"everyone"}`) })
-	case p.variant == "that was reported":
+	case p.variant == wasReported:
 		s.request(s.rest, s.author.token, "POST", "/rooms/"+s.room.String()+"/messages/"+s.message.String()+"/report", `{}`)
 		s.t.Cleanup(func() { s.operate("DELETE", "/admin/messages/"+s.message.String()+"/report", "") })
 	case s.kind == "direct": // it has no rules

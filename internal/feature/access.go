@@ -38,8 +38,10 @@ const (
 	Account Access = "account"
 	// AdminRead is a WideRead of rooms, messages or users for administrators and the operator.
 	AdminRead Access = "admin read"
+	// ModerateRead is an AdminRead that the moderators of the server may make too.
+	ModerateRead Access = "moderate read"
 	// Moderate is administration that the moderators of the server may do too. Its handler must keep them out
-	// of private and direct rooms, and from acting on their peers.
+	// of private and direct rooms, and from acting on their peers (engine.Engine.MayActOn).
 	Moderate Access = "moderate"
 	// Admin is all other administration. Limited tokens are refused.
 	Admin Access = "admin"
@@ -61,7 +63,7 @@ func (a Access) Admit(ctx context.Context, e *engine.Engine, who *engine.Identit
 		return who, nil
 	case RoomRead:
 		reads, inRooms = true, true
-	case WideRead, AdminRead:
+	case WideRead, ModerateRead, AdminRead:
 		reads = true
 	case RoomWrite:
 		inRooms = true
@@ -81,7 +83,7 @@ func (a Access) Admit(ctx context.Context, e *engine.Engine, who *engine.Identit
 	if a == AdminRead || a == Admin {
 		return who, e.Administers(who)
 	}
-	if a == Moderate {
+	if a == ModerateRead || a == Moderate {
 		return who, e.Moderates(who)
 	}
 	return who, nil
@@ -89,9 +91,15 @@ func (a Access) Admit(ctx context.Context, e *engine.Engine, who *engine.Identit
 
 // admitRoom completes Admit once the room is known. A room that the caller cannot see does not exist.
 func (o *Operation) admitRoom(c *Call) error {
+	if o.OnReports && c.Engine.Moderates(c.Who) == nil {
+		return nil
+	}
 	manages := o.Access == RoomManage || o.Access == AdminRead || o.Access == Admin
 	if manages && (c.Admin || c.Engine.Administers(c.Who) == nil) {
 		return nil // administrators also manage rooms that they cannot read
+	}
+	if (o.Access == ModerateRead || o.Access == Moderate) && c.Engine.Administers(c.Who) == nil {
+		return nil
 	}
 	if o.TakesRoom() {
 		_, err := c.Engine.Authorize(c.Who, c.Room, engine.RightRead)
@@ -106,10 +114,22 @@ func (o *Operation) admitRoom(c *Call) error {
 	return nil
 }
 
-// BelowAdmin returns the class of an operation's route below /admin.
+// AdminAccess returns the class of an operation's route below /admin.
+func (o *Operation) AdminAccess() Access {
+	class := o.Access.BelowAdmin()
+	switch {
+	case o.OnReports && class == AdminRead:
+		return ModerateRead
+	case o.OnReports:
+		return Moderate
+	}
+	return class
+}
+
+// BelowAdmin returns the class that an operation of this class usually has below /admin.
 func (a Access) BelowAdmin() Access {
 	switch a {
-	case "", Moderate:
+	case "", ModerateRead, Moderate:
 		return a
 	case RoomRead, WideRead, AdminRead:
 		return AdminRead

@@ -15,7 +15,7 @@ import (
 type Call struct {
 	Engine *engine.Engine
 	Who    *engine.Identity // may be the operator, below /admin
-	Admin  bool             // the route is below /admin, so the caller is an administrator or the operator
+	Admin  bool             // the route is below /admin, so the caller is an administrator or the operator; with the class Moderate, perhaps a moderator
 
 	Room    engine.ID         // {room}; the caller may see or administer it, but their role in it is not checked yet
 	Message engine.ID         // {id}; may not exist

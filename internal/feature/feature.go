@@ -50,7 +50,7 @@ type Feature struct {
 	CheckEdit EditCheck
 	// CheckData, if set, can refuse the data of a post or an edit, on every protocol.
 	CheckData DataCheck
-	// BeforeWithdrawal, if set, runs when users delete their own messages.
+	// BeforeWithdrawal, if set, runs when users delete a single message, or many of their own.
 	BeforeWithdrawal WithdrawalHook
 }
 

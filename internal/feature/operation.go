@@ -16,7 +16,7 @@ type Operation struct {
 	Access  Access // required
 	Summary string
 	// Method and Path make the route, below /api/v1. Call has the parameters of the path. A path below
-	// /admin/ is also served to the operator. It needs the class Admin or AdminRead, and has no Frame.
+	// /admin/ is also served to the operator. It needs a class for the staff, such as Admin, and has no Frame.
 	Method, Path string
 	// Params describes the query, and the parameters of the path that need more than the default.
 	Params []Parameter
@@ -34,6 +34,9 @@ type Operation struct {
 	// Shared, if set, lets callers share one encoded response of a GET without parameters. It runs for each
 	// request, and returns what the output depends on, or nil if this caller may not see the common one.
 	Shared func(e *engine.Engine, who *engine.Identity) []engine.Subject
+	// OnReports admits the moderators of the server wherever it admits administrators: below /admin, and in rooms
+	// that they cannot read. The handler must limit them to what was reported.
+	OnReports bool
 	// Audited puts the operation into the audit log also when it is not called below /admin. AuditAs
 	// replaces the name of its action there; "-" keeps it out of the log.
 	Audited bool

@@ -59,6 +59,7 @@ import (
 var basic = []feature.Feature{
 	accounts.Feature, providers.Feature, twofactor.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
 	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature, appusers.Feature,
+	moderation.Deleting,
 	selfservice.Feature, recovery.Feature, interactions.Feature, oauth.Feature, calls.Feature,
 }
 

@@ -20,8 +20,8 @@ func TestDeclarations(t *testing.T) {
 		case op.ID == "" || op.Summary == "" || op.Method == "" || op.Run == nil || !validPath.MatchString(op.Path):
 			t.Errorf("%s %s needs an ID, a summary, a method, a valid path and a handler", op.Method, op.Path)
 		case op.Access == "" || op.Access == feature.Public || op.AdminOnly() && op.Access != op.Access.BelowAdmin():
-			t.Errorf("%s needs an Access other than Public; below /admin, Admin or AdminRead", op.ID)
-		case op.Method != "GET" && (op.Access == feature.AnyToken || op.Access.BelowAdmin() == feature.AdminRead):
+			t.Errorf("%s needs an Access other than Public; below /admin, a class for the staff", op.ID)
+		case op.Method != "GET" && (op.Access == feature.AnyToken || op.Access == feature.ModerateRead || op.Access.BelowAdmin() == feature.AdminRead):
 			t.Errorf("%s: the class %q admits read-only tokens, so it is for a GET", op.ID, op.Access)
 		case op.Access == feature.RoomWrite && !op.TakesRoom():
 			t.Errorf("%s: a RoomWrite has {room} in its path", op.ID)

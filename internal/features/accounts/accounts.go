@@ -69,6 +69,11 @@ func AddAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, n N
 	if err := e.Administers(who); err != nil {
 		return engine.Account{}, engine.Receipt{}, err
 	}
+	if n.moderator {
+		if err := e.MayHaveModerators(); err != nil {
+			return engine.Account{}, engine.Receipt{}, err
+		}
+	}
 	if n.Subject != "" {
 		return addSubject(ctx, e, who, n)
 	}
@@ -145,6 +150,11 @@ func ChangeAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, 
 	}
 	if _, err := e.Store().User(user); err != nil {
 		return engine.Account{}, engine.Receipt{}, err
+	}
+	if c.moderator {
+		if err := e.MayHaveModerators(); err != nil {
+			return engine.Account{}, engine.Receipt{}, err
+		}
 	}
 	if c.Username != nil {
 		name := engine.NormalName(*c.Username)

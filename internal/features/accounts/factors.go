@@ -17,7 +17,7 @@ var Factors = engine.RecordType[struct{}]{Name: "factor", Owner: lifecycle.User,
 // The values of FactorRequirement.
 const (
 	RequiredOfNobody   = "nobody"
-	RequiredOfAdmins   = "admins"
+	RequiredOfAdmins   = "admins" // and of the moderators of the server
 	RequiredOfEveryone = "everyone"
 )
 
@@ -37,7 +37,7 @@ func FactorRequired(in engine.Reader, user engine.ID) (bool, error) {
 		return of == RequiredOfEveryone, err
 	}
 	u, err := in.User(user)
-	return u.Admin(), err
+	return u.Staff(), err
 }
 
 // FactorDue reports whether the caller's session began before a second factor was required of them, and
@@ -71,9 +71,9 @@ func needsSecondStep(in engine.Reader, user engine.ID) (bool, error) {
 var ErrFactorMissing = &engine.Error{Code: engine.CodeForbidden, Message: "you need a second factor for this: add one in Settings, under Account",
 	Fields: []engine.FieldError{{Field: "second_factor", Code: "factor_missing"}}}
 
-// WithholdsAdmin implements engine.AdminCondition. An administrator whose session began before a second factor
-// was required of them counts as a member until they add one. Bots and the tokens of another backend have
-// no second step, and keep the role.
+// WithholdsAdmin implements engine.AdminCondition. An administrator or moderator whose session began before a
+// second factor was required of them counts as a member until they add one. Bots and the tokens of another
+// backend have no second step, and keep the role.
 func WithholdsAdmin(e *engine.Engine, user engine.ID, who *engine.Identity) error {
 	if who != nil && who.Token.IsZero() {
 		return nil
@@ -86,14 +86,14 @@ func WithholdsAdmin(e *engine.Engine, user engine.ID, who *engine.Identity) erro
 }
 
 type factorLack struct {
-	missing bool // the user is an administrator, and lacks a required factor
+	missing bool // the user is of the staff, and lacks a required factor
 	local   bool // they sign in here, and not at another backend
 }
 
 var factorLacks = engine.Derived[factorLack]{Build: func(e *engine.Engine, user engine.ID, marks *engine.Marks) (none factorLack, _ error) {
 	store := e.Store()
 	marks.Add(e, engine.About(engine.AboutUser, user, engine.ID{}))
-	if u, err := store.User(user); err != nil || !u.Admin() || u.Bot {
+	if u, err := store.User(user); err != nil || !u.Staff() || u.Bot {
 		return none, engine.IgnoreNotFound(err)
 	}
 	marks.Add(e, FactorRequirement.Subject())

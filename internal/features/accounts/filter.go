@@ -12,6 +12,7 @@ import (
 var accountKinds = map[string]func(engine.Account) bool{
 	"":          func(engine.Account) bool { return true },
 	"admin":     func(a engine.Account) bool { return a.Role == "admin" && !a.Deleted },
+	"moderator": func(a engine.Account) bool { return a.Role == engine.RoleServerModerator },
 	"guest":     func(a engine.Account) bool { return a.Role == engine.RoleGuest },
 	"bot":       func(a engine.Account) bool { return a.Bot && !a.Deleted },
 	"disabled":  func(a engine.Account) bool { return a.Disabled && !a.Deleted },
@@ -28,7 +29,7 @@ func kindFilter(e *engine.Engine, kind string) (func(engine.Account) bool, error
 	}
 	keep, known := accountKinds[kind]
 	if !known {
-		return nil, engine.InvalidField("kind", "unknown", "kind must be admin, guest, bot, disabled, suspended, no-factor or unlinked")
+		return nil, engine.InvalidField("kind", "unknown", "kind must be admin, moderator, guest, bot, disabled, suspended, no-factor or unlinked")
 	}
 	return keep, nil
 }

@@ -63,9 +63,9 @@ var Search = feature.Parameter{Name: "search", Schema: "type=string,maxLength=10
 	Description: "What words of the username or display name begin with or, from three letters on, contain; case and accents do not matter",
 	Flag:        "search", Usage: "list only those whose names contain TEXT; one or two letters must begin a word"}
 
-var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|guest|bot|disabled|no-factor|suspended|unlinked",
+var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|moderator|guest|bot|disabled|no-factor|suspended|unlinked",
 	Description: "Only accounts of this kind; no-factor is people without a second factor, and unlinked those with a password and no link to the identity provider. A page may then be short or empty although next is set",
-	Flag:        "kind", Usage: "list only those of a KIND: admin, guest, bot, disabled, suspended, no-factor or unlinked (a password, and no link to the identity provider)"}
+	Flag:        "kind", Usage: "list only those of a KIND: admin, moderator, guest, bot, disabled, suspended, no-factor or unlinked (a password, and no link to the identity provider)"}
 
 var sortedParam = feature.Parameter{Name: "sorted", Key: "accounts_sorted", Schema: "type=boolean",
 	Description: "Sort by display name instead of id, with deleted accounts last. A search keeps its own order. With over 1,000 accounts, new ones and new names may take a second for each 10,000 to find their place"}
@@ -166,9 +166,9 @@ func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out engine
 type accountChange struct {
 	Username    *string `json:"username,omitempty" schema:"Name"`
 	DisplayName *string `json:"display_name,omitempty" schema:"maxLength=100"`
-	Password    *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"` // ends all sign-ins of the account
-	Role        *string `json:"role,omitempty" schema:"enum=admin|moderator|user|guest"`         // the last administrator cannot lose the role
-	Disabled    *bool   `json:"disabled,omitempty"`                                    // true ends all tokens of the account permanently
+	Password    *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"`   // ends all sign-ins of the account
+	Role        *string `json:"role,omitempty" schema:"enum=admin|moderator|user|guest"` // the last administrator cannot lose the role
+	Disabled    *bool   `json:"disabled,omitempty"`                                      // true ends all tokens of the account permanently
 }
 
 func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out engine.Account, err error) {

@@ -51,7 +51,10 @@ func addSubject(ctx context.Context, e *engine.Engine, who *engine.Identity, n N
 				err = b.Welcome(id)
 			}
 		}
-		if err == nil && (n.guest || n.Admin) {
+		if err == nil && n.moderator {
+			err = b.MakeModerator(id)
+		}
+		if err == nil && (n.guest || n.Admin || n.moderator) {
 			err = changeStanding(e, b, id, who.User, AccountChange{guest: &n.guest})
 		}
 		if err == nil && n.DisplayName != "" {
@@ -71,8 +74,8 @@ func completeAccount(b *engine.Batch, id engine.ID, n NewAccount, rename bool) e
 	if err == nil && n.Bot && !u.Bot {
 		err = &engine.Error{Code: engine.CodeConflict, Message: "a person has signed in with this sub, so it cannot be a bot's"}
 	}
-	if err == nil && n.guest && u.Admin() {
-		err = &engine.Error{Code: engine.CodeConflict, Message: "an administrator has this sub: change the role of that account instead"}
+	if err == nil && (n.guest && u.Staff() || n.moderator && u.Admin()) {
+		err = &engine.Error{Code: engine.CodeConflict, Message: "an administrator or moderator has this sub: change the role of that account instead"}
 	}
 	var p engine.UserUpdated
 	if rename && n.Username != WithoutSuffix(u.Username) {

@@ -14,7 +14,7 @@ import (
 
 // Feature declares the operations on the audit log.
 var Feature = feature.Feature{Operations: []feature.Operation{
-	{ID: "adminListAudit", Access: feature.Admin, Summary: "The actions of administrators and moderators, newest first",
+	{ID: "adminListAudit", Access: feature.Moderate, Summary: "The actions of administrators and moderators, newest first. Moderators get no addresses, and nothing about private or direct rooms",
 		Method: "GET", Path: "/admin/audit", Paged: true, Handler: feature.Handle(listAudit),
 		Command: "audit", Usage: "list what administrators and moderators have done, newest first", Samples: []string{"--limit 20"}},
 }}

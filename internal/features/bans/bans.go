@@ -1,10 +1,13 @@
 // Package bans lets administrators ban users and networks. The engine enforces the bans.
+//
+// Moderators of the server ban users, and lift such bans whoever has made them. They never see or name a network.
 package bans
 
 import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
@@ -26,13 +29,16 @@ const (
 	expiredRemoved = 16  // expired bans that the next new ban removes
 )
 
-// List lists the bans in force: users in order of ID, then networks. The ban of a deleted account
-// has no reason: an erasure removes that from the store, but not from the bans in memory.
+// List lists the bans in force: users in order of ID, then for administrators networks. The ban of a deleted
+// account has no reason: an erasure removes that from the store, but not from the bans in memory.
 func List(e *engine.Engine, who *engine.Identity) ([]engine.Ban, error) {
-	if err := e.Administers(who); err != nil {
+	if err := e.Moderates(who); err != nil {
 		return nil, err
 	}
 	list := e.Bans().List()
+	if e.Administers(who) != nil {
+		list = slices.DeleteFunc(list, func(ban engine.Ban) bool { return ban.Network != "" })
+	}
 	for i, ban := range list {
 		if ban.User.IsZero() || ban.Reason == "" {
 			continue
@@ -52,7 +58,7 @@ func List(e *engine.Engine, who *engine.Identity) ([]engine.Ban, error) {
 // user. It replaces an earlier ban of the same user or network. There can be maxBans of
 // users and as many of networks; nodes without contact each apply that limit on their own.
 func Ban(ctx context.Context, e *engine.Engine, who *engine.Identity, ban engine.Ban) (engine.Receipt, error) {
-	err := e.Administers(who)
+	err := e.Moderates(who)
 	if err == nil {
 		ban, err = banSubject(e, ban)
 	}
@@ -65,7 +71,10 @@ func Ban(ctx context.Context, e *engine.Engine, who *engine.Identity, ban engine
 	if err != nil {
 		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+	return e.Moderate(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		if err := authorize(e, b.Tx, who, ban); err != nil {
+			return err
+		}
 		if err := mayBan(b, who, ban.User); err != nil {
 			return err
 		}
@@ -91,14 +100,17 @@ func Ban(ctx context.Context, e *engine.Engine, who *engine.Identity, ban engine
 
 // Unban lifts a ban of a user or a network before it expires.
 func Unban(ctx context.Context, e *engine.Engine, who *engine.Identity, ban engine.Ban) (engine.Receipt, error) {
-	err := e.Administers(who)
+	err := e.Moderates(who)
 	if err == nil {
 		ban, err = banSubject(e, ban)
 	}
 	if err != nil {
 		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+	return e.Moderate(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		if err := authorize(e, b.Tx, who, ban); err != nil {
+			return err
+		}
 		known, err := banned(b, ban)
 		if err == nil && !known {
 			err = engine.ErrNotFound
@@ -122,6 +134,20 @@ func banSubject(e *engine.Engine, ban engine.Ban) (engine.Ban, error) {
 	p, err := ParseNetwork(ban.Network)
 	ban.Network = p.String()
 	return ban, err
+}
+
+var errNetworks = &engine.Error{Code: engine.CodeForbidden, Message: "only administrators ban a network by its address, or lift such a ban"}
+
+// authorize checks that one of the staff may make or lift a ban.
+func authorize(e *engine.Engine, in engine.Reader, who *engine.Identity, ban engine.Ban) error {
+	if ban.Network == "" {
+		return e.MayActOn(in, who, ban.User)
+	}
+	err := e.AdministersIn(in, who)
+	if errors.Is(err, engine.ErrForbidden) {
+		return errNetworks
+	}
+	return err
 }
 
 // mayBan prevents administrators from banning each other: somebody must take the role away

@@ -11,11 +11,11 @@ import (
 
 // Feature declares the operations on bans.
 var Feature = feature.Feature{Operations: []feature.Operation{
-	{ID: "adminListBans", Access: feature.Admin, Summary: "All bans, on one page",
+	{ID: "adminListBans", Access: feature.Moderate, Summary: "All bans, on one page; for moderators only those of users",
 		Method: "GET", Path: "/admin/bans", Handler: feature.Handle(listBans)},
-	{ID: "adminAddBan", Access: feature.Admin, Revokes: true, Summary: "Ban a user, whose tokens end permanently, or a network; a second ban replaces the first",
+	{ID: "adminAddBan", Access: feature.Moderate, Revokes: true, Summary: "Ban a user, whose tokens end permanently, or a network; a second ban replaces the first",
 		Method: "POST", Path: "/admin/bans", Params: []feature.Parameter{confirmParam}, Creates: true, Names: true, Errors: feature.Conflict, Handler: feature.Handle(addBan)},
-	{ID: "adminRemoveBan", Access: feature.Admin, Summary: "Lift the ban of a user or a network",
+	{ID: "adminRemoveBan", Access: feature.Moderate, Summary: "Lift the ban of a user or a network",
 		Method: "DELETE", Path: "/admin/bans", Params: bannedParams, Names: true, Errors: feature.NotFound, Handler: feature.Handle(removeBan)},
 }}
 
@@ -68,6 +68,9 @@ func addBan(ctx context.Context, c *feature.Call, in newBan) (engine.Ban, error)
 func checkNetwork(c *feature.Call, ban engine.Ban) error {
 	if ban.Network == "" {
 		return nil
+	}
+	if err := authorize(c.Engine, c.Engine.Store(), c.Who, ban); err != nil { // the errors below name addresses
+		return err
 	}
 	network, err := netip.ParsePrefix(ban.Network)
 	if err != nil {

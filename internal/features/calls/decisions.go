@@ -113,7 +113,7 @@ func mayRestrict(c *feature.Call, user engine.ID) error {
 		return errSelf
 	}
 	account, err := c.Engine.Store().User(user)
-	if err == nil && (role > engine.RoleMember || account.Admin()) {
+	if err == nil && (role > engine.RoleMember || account.Staff()) {
 		_, err = c.Engine.Authorize(c.Who, c.Room, engine.RightPromote)
 	}
 	return err

@@ -168,7 +168,7 @@ func (p *planner) restrict(a Account, person record.Person) (string, error) {
 	switch err := errors.Join(err1, err2); {
 	case err != nil || here.Role == engine.RoleGuest:
 		return "", err
-	case a.ID != a.own || decided || here.Admin():
+	case a.ID != a.own || decided || here.Staff():
 		return "is a guest or of another organisation, but stays a full member here", nil
 	case person.Outsider && !here.Password && here.LastSignIn == 0:
 		p.makeGuest(a.ID, true)
@@ -193,7 +193,7 @@ func (p *planner) deactivate(a *Account, person record.Person) error {
 		if err := errors.Join(err1, err2); err != nil || here.Disabled {
 			return err
 		}
-		if !a.Unclaimed && !a.ofSubject || decided || here.Admin() {
+		if !a.Unclaimed && !a.ofSubject || decided || here.Staff() {
 			a.Inactive = StaysEnabled
 			return nil
 		}

@@ -105,7 +105,7 @@ func (u *undo) noteUses(ctx context.Context, r *remains, created map[engine.ID][
 
 // whyAccountStays also returns the account's rooms.
 func (u *undo) whyAccountStays(ctx context.Context, a engine.Account) (why string, in []*remains, err error) {
-	if a.Password || a.LastSignIn != 0 || a.Admin() {
+	if a.Password || a.LastSignIn != 0 || a.Staff() {
 		return "is in use", nil, nil
 	}
 	why = u.needed[a.ID]

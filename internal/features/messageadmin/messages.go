@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // AdminMessage returns a message: any one to the operator, and to administrators those of
@@ -26,6 +27,11 @@ func AdminDeleteMessage(ctx context.Context, e *engine.Engine, who *engine.Ident
 	if err := e.Administers(who); err != nil {
 		return engine.Receipt{}, err
 	}
+	return DeleteAsStaff(ctx, e, who, id)
+}
+
+// DeleteAsStaff is AdminDeleteMessage for moderators too. The caller checks that they may delete this message.
+func DeleteAsStaff(ctx context.Context, e *engine.Engine, who *engine.Identity, id engine.ID) (engine.Receipt, error) {
 	m, err := e.AnyMessage(id)
 	if err == nil && m.Deleted {
 		err = engine.ErrNotFound
@@ -33,8 +39,11 @@ func AdminDeleteMessage(ctx context.Context, e *engine.Engine, who *engine.Ident
 	if err != nil {
 		return engine.Receipt{}, err
 	}
-	ctx = engine.Auditing(ctx, who, engine.AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
-	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+	ctx = engine.Auditing(ctx, who, engine.AuditEntry{Action: "delete_message", Room: m.Room, User: m.User, Object: id.String()})
+	return e.Moderate(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		if err := feature.WithdrawMessage(e, b, who.User, engine.MessageRef{Room: m.Room, Message: id}); err != nil {
+			return err
+		}
 		return b.AppendEnd(m, &engine.Event{Kind: engine.KindDeleted, Room: m.Room, User: who.User, Payload: &engine.Deleted{Message: id}})
 	})
 }

@@ -19,8 +19,6 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 		Method: "GET", Path: "/admin/messages/{id}", Handler: feature.Handle(showMessage)},
 	{ID: "adminChangeMessage", Access: feature.Admin, Summary: "Replace the data of any message, or the body of a system message",
 		Method: "PATCH", Path: "/admin/messages/{id}", AuditAs: unaudited, Errors: feature.Conflict, Handler: feature.Handle(changeMessage)},
-	{ID: "adminDeleteMessage", Access: feature.Admin, Summary: "Delete a message permanently",
-		Method: "DELETE", Path: "/admin/messages/{id}", Handler: feature.Handle(deleteMessage)},
 	{ID: "adminPurge", Access: feature.Admin, Summary: "Delete messages of a user, a room or a period, in steps: repeat with next as cursor until it is null",
 		Method: "POST", Path: "/admin/purge", Names: true, Errors: feature.NotFound, Handler: feature.Handle(purgeMessages)},
 }}
@@ -104,10 +102,6 @@ type MessageChange struct {
 
 func changeMessage(ctx context.Context, c *feature.Call, in MessageChange) (feature.None, error) {
 	return c.Done(c.Engine.AdminChangeMessage(ctx, c.Who, c.Message, engine.MessageChange(in)))
-}
-
-func deleteMessage(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return c.Done(AdminDeleteMessage(ctx, c.Engine, c.Who, c.Message))
 }
 
 // PurgeRequest is a selection of messages to delete, which must match every given field. At least

@@ -27,14 +27,14 @@ const (
 	alertData      = `{"klatch":{"event":"report","room":"%s","message":"%s"}}`
 )
 
-// subscribers belong to a room or, for administrators, to the server. Key and value are the user.
+// subscribers belong to a room or, for its staff, to the server. Key and value are the user.
 var subscribers = engine.RecordType[engine.ID]{
 	Name: "report.subscriber", Owner: lifecycle.Server | lifecycle.Room, Key: lifecycle.Key{lifecycle.User},
 	Refs: lifecycle.Refs{"": lifecycle.User},
 }
 
-// AlertSubscription names rooms that the caller moderates; others are ignored. An administrator is
-// subscribed to all rooms. App mode has no alerts.
+// AlertSubscription names rooms that the caller moderates; others are ignored. An administrator or
+// moderator of the server is subscribed to all rooms. App mode has no alerts.
 type AlertSubscription struct {
 	Rooms []string `json:"rooms,omitempty" schema:"Id,maxItems=100"`
 }
@@ -83,7 +83,7 @@ func addSubscriber(u *engine.Update, owner engine.RecordOwner, user engine.ID) e
 func moderates(from engine.Reader, owner engine.RecordOwner, user engine.ID) (bool, error) {
 	if owner == engine.OfServer {
 		u, err := from.User(user)
-		return u.Admin(), err
+		return u.Staff(), err
 	}
 	role, err := from.Role(owner.Room, user)
 	return role >= engine.RoleModerator, err
@@ -109,7 +109,7 @@ func alertAll(ctx context.Context, e *engine.Engine, ref reportRef) error {
 
 func alert(ctx context.Context, e *engine.Engine, ref reportRef, user engine.ID) error {
 	who := &engine.Identity{User: user}
-	_, err := reported(&feature.Call{Engine: e, Who: who}, ref, e.Administers(who) == nil)
+	_, err := reported(&feature.Call{Engine: e, Who: who}, ref, staffRank(e, who))
 	if err := cmp.Or(err, e.CheckAccount(user), e.Accepts(user, ref.By)); err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ var Feature = feature.Feature{
 	Records: lifecycle.List(subscribers, banReasons, reports, reportIndex, keptReports, purgeJobs), BeforeWithdrawal: keepReports,
 	CatchUp: true, Start: startService,
 	Operations: []feature.Operation{{
-		ID: "adminBanAndPurge", Access: feature.Admin, Revokes: true, Summary: "Ban a user from the server and delete all their messages",
+		ID: "adminBanAndPurge", Access: feature.Moderate, Revokes: true, Summary: "Ban a user from the server and delete all their messages; moderators only a newcomer",
 		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
 		Help:    "Also removes their reactions, votes, reports, display name, avatar and memberships, and the titles, topics and avatars that they gave to rooms. It closes the direct rooms that they opened, unless somebody else has written there. What is left after a few seconds, the server deletes in the background.",
 		Samples: []string{"mallory --reason spam --revoke-invite --yes"}, Example: `{"user":"{user}"}`,
@@ -88,16 +88,16 @@ var Feature = feature.Feature{
 		Samples: []string{sampleID + " --emoji :clown:", sampleID + " --user mallory"}, Example: `{"emoji":"🤡"}`,
 		Audited: true, Handler: feature.Handle(removeReactions),
 	}, {
-		ID: "reportMessage", Access: feature.RoomWrite, Summary: "Report a message. Administrators can then read it, also in a private or direct room",
+		ID: "reportMessage", Access: feature.RoomWrite, Summary: "Report a message. The administrators and moderators of the server can then read it, also in a private or direct room",
 		Method: "POST", Path: "/rooms/{room}/messages/{id}/report", Frame: "report", Example: `{"reason":"spam"}`,
 		Errors: feature.Conflict, Handler: feature.Handle(report),
 	}, {
 		ID: "listReports", Access: feature.WideRead, Summary: "List the open reports that you may handle, newest first",
-		Method: "GET", Path: "/reports", Paged: true, Whole: true, Frame: "reports", Command: "reports", Handler: feature.Handle(listReports),
+		Method: "GET", Path: "/reports", Paged: true, Whole: true, Frame: "reports", Command: "reports", OnReports: true, Handler: feature.Handle(listReports),
 	}, {
-		ID: "dismissReport", Access: feature.RoomManage, Summary: "Close the reports of a message, and keep the message",
+		ID: "dismissReport", Access: feature.RoomManage, Summary: "Close the reports of a message, which does not change the message",
 		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/report", Frame: "dismiss_report", Command: "dismiss",
-		Audited: true, Handler: feature.Handle(dismiss),
+		OnReports: true, Audited: true, Handler: feature.Handle(dismiss),
 	}, {
 		ID: "subscribeAlerts", Access: feature.Account, Summary: "Get a direct message from the system when there is a new report that you may handle",
 		Method: "PUT", Path: "/me/alerts", Example: `{}`, Handler: feature.Handle(subscribe),
@@ -124,7 +124,7 @@ type Rights struct {
 	AppMode bool `json:"app_mode,omitempty"`
 	// ExternalSession is set outside of rooms if another app has signed the caller in, and so may change the user without notice.
 	ExternalSession bool `json:"external_session,omitempty"`
-	// FactorMissing is set outside of rooms for an administrator who counts as a member until they add a required second factor.
+	// FactorMissing is set outside of rooms for an administrator or moderator who counts as a member until they add a required second factor.
 	FactorMissing bool `json:"factor_missing,omitempty"`
 	// FactorDue is set outside of rooms for anybody who lacks a second factor that the server requires of them.
 	FactorDue bool `json:"factor_due,omitempty"`
@@ -141,7 +141,7 @@ func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, e
 		Newcomer: newcomer,
 
 		Rights: append([]engine.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, engine.AppDirectRooms) != nil,
-		AppMode: c.Engine.AppMode(), ExternalSession: c.Who.Token.IsZero(), FactorMissing: c.Engine.Administers(c.Who) == accounts.ErrFactorMissing,
+		AppMode: c.Engine.AppMode(), ExternalSession: c.Who.Token.IsZero(), FactorMissing: c.Engine.Moderates(c.Who) == accounts.ErrFactorMissing,
 		FactorDue: due,
 	}, engine.FirstError(err1, err2)
 }

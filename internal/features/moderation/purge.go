@@ -57,7 +57,7 @@ func (j purgeJob) key() string {
 
 // admit refuses a moderator's job if they have too many.
 func (j purgeJob) admit(c *feature.Call) error {
-	if c.Engine.Administers(c.Who) == nil {
+	if c.Engine.Moderates(c.Who) == nil {
 		return nil
 	}
 	jobs, err := purgeJobs.List(c.Engine.Store(), engine.RecordOwner{})
@@ -213,6 +213,9 @@ type BanAndPurge struct {
 func banAndPurge(ctx context.Context, c *feature.Call, in BanAndPurge) (r PurgeResult, err error) {
 	user, err := findUser(c, in.User)
 	if err != nil {
+		return r, err
+	}
+	if err := mayBanAndPurge(c, user.ID, in); err != nil {
 		return r, err
 	}
 	if _, err := bans.Ban(ctx, c.Engine, c.Who, engine.Ban{User: user.ID, Reason: in.Reason}); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // A report is two records. The one of the message has all its text, and is deleted with the message or
 // the room. The one of the server has only IDs, and lists the reports of all rooms; the next report
-// removes those that point at nothing. reports_kept.go keeps a report when the author deletes the message.
+// removes those that point at nothing. reports_kept.go keeps a report when the message is deleted.
 //
 // There is no notice of a report: a record can notify its room or all users, and both include the
 // author of the message. alerts.go tells the moderators.
@@ -40,7 +40,7 @@ type reportRecord struct {
 	Reason  string      `json:"reason,omitempty"`
 	At      engine.Time `json:"at"`
 	Body    string      `json:"body,omitempty"`
-	Trimmed bool        `json:"trimmed,omitempty"` // Body has expired
+	Trimmed bool        `json:"trimmed,omitempty"` // Body has expired, or a moderator has deleted the message
 }
 
 type reportRef struct {
@@ -62,25 +62,66 @@ func (r reportRef) load(store engine.Store) (record keptReport, open bool, err e
 		return record, false, err
 	}
 	ban, err := store.BanOf(engine.Ban{User: r.By})
-	if err == nil && ban.CreatedAt >= record.At || err != nil && !errors.Is(err, engine.ErrNotFound) {
+	if errors.Is(err, engine.ErrNotFound) || err == nil && ban.CreatedAt < record.At {
+		return record, true, nil
+	}
+	if err != nil {
 		return record, false, err
 	}
-	return record, true, nil
+	open, err = r.isAbout(store, ban.By) // or a moderator could ban whoever reports them
+	return record, open, err
+}
+
+// isAbout reports whether a user wrote the reported message.
+func (r reportRef) isAbout(store engine.Store, user engine.ID) (bool, error) {
+	if user.IsZero() {
+		return false, nil
+	}
+	kept, found, err := keptReports.Get(store, engine.OfServer, r.keptKey())
+	if err != nil {
+		return false, err
+	}
+	if found {
+		return kept.Author == user, nil
+	}
+	m, err := store.Message(r.Room, r.Message, engine.ID{})
+	if err != nil {
+		return false, engine.IgnoreNotFound(err)
+	}
+	return m.User == user, nil
 }
 
 func (r reportRef) remove(u *engine.Update) error {
 	return errors.Join(reportIndex.Remove(u, engine.RecordOwner{}, r.key()), reports.Remove(u, r.owner(), r.By.String()), keptReports.Remove(u, engine.OfServer, r.keptKey()))
 }
 
-// removeReportsBy removes a user's reports, which lifting their ban would open again.
+// removeReportsBy removes a banned user's reports, which lifting their ban would open again. Those about the
+// author of the ban stay.
 func removeReportsBy(ctx context.Context, e *engine.Engine, user engine.ID) error {
+	ban, err := e.Store().BanOf(engine.Ban{User: user})
+	if err != nil {
+		return engine.IgnoreNotFound(err)
+	}
 	refs, err := allReports(e.Store())
+	if err != nil {
+		return err
+	}
 	for _, r := range refs {
-		if r.By == user && err == nil {
-			_, err = e.Update(ctx, r.remove)
+		if r.By != user {
+			continue
+		}
+		stays, err := r.isAbout(e.Store(), ban.By)
+		if err != nil {
+			return err
+		}
+		if stays {
+			continue
+		}
+		if _, err := e.Update(ctx, r.remove); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // NewReport is why a user reports a message. Reporting it again replaces the reason.
@@ -150,43 +191,18 @@ func makeRoomFor(store engine.Store, added reportRef) (closed []reportRef, err e
 	return closed, err
 }
 
-func dismiss(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	index, err := allReports(c.Engine.Store())
-	if err != nil {
-		return none, err
-	}
-	index = slices.DeleteFunc(index, func(r reportRef) bool { return r.Room != c.Room || r.Message != c.Message })
-	admin := c.Engine.Administers(c.Who) == nil
-	if len(index) == 0 || !admin { // a private room exists for administrators only through its reports
-		if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightDelete); err != nil {
-			return none, err
-		}
-	}
-	if m, err := c.Engine.Store().Message(c.Room, c.Message, engine.ID{}); err != nil && (len(index) == 0 || !admin) {
-		return none, err
-	} else if m.User == c.Who.User && !admin {
-		return none, &engine.Error{Code: engine.CodeForbidden, Message: "another moderator or an administrator handles reports of your own messages"}
-	}
-	return none, c.Update(ctx, func(u *engine.Update) (err error) {
-		for _, r := range index {
-			err = errors.Join(err, r.remove(u))
-		}
-		return err
-	})
-}
-
 // Report is one user's report of a message.
 type Report struct {
 	By     engine.ID   `json:"by"`
 	Reason string      `json:"reason,omitempty"`
 	At     engine.Time `json:"at"`
-	Body   string      `json:"body,omitempty"` // the first 300 bytes of the message at that time, if they have changed or were deleted since; for 30 days
+	Body   string      `json:"body,omitempty"` // the first 300 bytes of the message at that time, if its author has changed or deleted them since; for 30 days
 }
 
 // ReportedRoom is the room of a reported message.
 type ReportedRoom struct {
 	ID      engine.ID `json:"id"`
-	Name    string    `json:"name"` // empty for direct and deleted rooms
+	Name    string    `json:"name"` // empty for direct and deleted rooms, and for a moderator of the server in a private room that they are not in
 	Title   string    `json:"title,omitempty"`
 	Private bool      `json:"private"`
 	Direct  bool      `json:"direct"`
@@ -197,10 +213,12 @@ type ReportedMessage struct {
 	Message engine.Message `json:"message"`
 	Room    ReportedRoom   `json:"room"`
 	Reports []Report       `json:"reports"`
+	// Newcomer is set for the staff of the server if the author is one, so that moderators may ban and delete them.
+	Newcomer bool `json:"newcomer,omitempty"`
 }
 
-// ReportList is all messages with open reports that the caller may handle: administrators all, and
-// moderators those of their rooms.
+// ReportList is all messages with open reports that the caller may handle: the staff of the server those of
+// all rooms, and the moderators of rooms those of theirs. Only administrators get those of their own messages.
 type ReportList struct {
 	Items []ReportedMessage `json:"items"`
 	Users []engine.User     `json:"users"` // the authors and the reporters
@@ -214,9 +232,9 @@ func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList
 	if err != nil {
 		return l, err
 	}
-	admin := c.Engine.Administers(c.Who) == nil
+	rank := staffRank(c.Engine, c.Who)
 	for _, r := range index {
-		item, err := reported(c, r, admin)
+		item, err := reported(c, r, rank)
 		if denied(err) {
 			continue
 		} else if err != nil {
@@ -246,12 +264,14 @@ func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList
 	return l, err
 }
 
-// reported returns one report with its message, if it is open and the caller may handle it.
-func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage, err error) {
+// reported returns one report with its message, if it is open and the caller may handle it. rank is their
+// staffRank.
+func reported(c *feature.Call, ref reportRef, rank engine.Rank) (item ReportedMessage, err error) {
 	store := c.Engine.Store()
+	staff := rank >= engine.RankModerator
 	var room engine.Room
 	roomExists := true
-	if admin {
+	if staff {
 		room, err = store.Room(ref.Room)
 		roomExists = err == nil
 		room.ID, err = ref.Room, engine.IgnoreNotFound(err) // a report may outlast it
@@ -270,45 +290,31 @@ func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage,
 		item.Message, err = store.Message(ref.Room, ref.Message, engine.ID{})
 		c.Engine.FillStream(&item.Message)
 	}
-	if errors.Is(err, engine.ErrNotFound) && admin && !record.Author.IsZero() {
+	if errors.Is(err, engine.ErrNotFound) && staff && !record.Author.IsZero() {
 		item.Message, err = engine.Message{ID: ref.Message, Room: ref.Room, User: record.Author, At: ref.Message.Time(), Deleted: true}, nil
 	}
 	expired, failed := record.quoteExpired(c.Engine)
 	if err := cmp.Or(err, failed); err != nil {
 		return item, err
 	}
-	if item.Message.User == c.Who.User && !admin { // a moderator does not learn who has reported them
+	if item.Message.User == c.Who.User && rank < engine.RankAdmin { // a moderator does not learn who has reported them
 		return item, engine.ErrForbidden
 	}
 	if expired || feature.Clip(item.Message.Body, maxQuote) == record.Body {
 		record.Body = ""
 	}
+	if rank == engine.RankModerator && room.Private {
+		if _, err := c.Engine.Readable(c.Who, room.ID); err != nil {
+			room.Name, room.Title = "", ""
+		}
+	}
+	if staff {
+		item.Newcomer = requireNewcomer(c.Engine, item.Message.User) == nil
+	}
 	item.Message.Thread = nil // its summary shows other messages
 	item.Room = ReportedRoom{room.ID, room.Name, room.Title, room.Private, room.Direct}
 	item.Reports = []Report{{ref.By, record.Reason, record.At, record.Body}}
 	return item, nil
-}
-
-// ReportedFile returns a file of a message that the caller may see in an open report, by its place. That
-// is how administrators open one of a private or direct room.
-func ReportedFile(e *engine.Engine, who *engine.Identity, message engine.ID, place int) (engine.Attachment, error) {
-	if e.Administers(who) != nil {
-		return engine.Attachment{}, engine.ErrNotFound
-	}
-	index, err := allReports(e.Store())
-	for _, r := range index {
-		if r.Message != message {
-			continue
-		}
-		item, err := reported(&feature.Call{Engine: e, Who: who}, r, true)
-		if err != nil && !denied(err) {
-			return engine.Attachment{}, err
-		}
-		if err == nil && place >= 0 && place < len(item.Message.Files) {
-			return item.Message.Files[place], nil
-		}
-	}
-	return engine.Attachment{}, cmp.Or(err, error(engine.ErrNotFound))
 }
 
 // Rows implements feature.Table.

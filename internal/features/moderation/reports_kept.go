@@ -10,9 +10,13 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-// A report stays until it is handled, but its records end with the message. So the write in which an author
-// deletes a reported message, its room, or their account with its messages, moves the report to a record of
-// the server. A deletion by anybody else handles the report, and is in the audit log.
+// A report stays until it is closed, but its records end with the message. So the write that deletes a reported
+// message moves the report to a record of the server, as does the write in which an author deletes its room, or
+// their account with its messages.
+//
+// If the author deletes, the report keeps its quotation as evidence. If anybody else does, they have judged the
+// text and want it gone: the report loses the quotation, and stays so that they can still ban the author.
+// A purge, and somebody else's deletion of the room, close the report, and are in the audit log.
 //
 // The node that deletes must have the report, and be of a release that keeps reports.
 //
@@ -37,34 +41,55 @@ type keptReport struct {
 func (r reportRef) keptKey() string { return r.By.String() + "/" + r.Message.String() }
 
 // keepReports is the feature's feature.WithdrawalHook.
-func keepReports(b *engine.Batch, author engine.ID, of engine.MessageRef) error {
+func keepReports(b *engine.Batch, by engine.ID, of engine.MessageRef) error {
 	if !of.Room.IsZero() { // most deletions end here
 		inRoom, err := b.Tx.Records(of.Room, reports.Name)
 		if !slices.ContainsFunc(inRoom, func(r engine.RecordSet) bool { return of.Message.IsZero() || r.Message == of.Message }) {
 			return err
 		}
 	}
-	index, err := reportIndex.List(b.Tx, engine.OfServer)
-	for i := 0; err == nil && i < len(index); i++ {
-		if ref := index[i].Value; cmp.Or(of.Room, ref.Room) == ref.Room && cmp.Or(of.Message, ref.Message) == ref.Message {
-			err = engine.IgnoreNotFound(ref.keep(b, author))
-		}
-	}
-	return err
-}
-
-func (r reportRef) keep(b *engine.Batch, author engine.ID) error {
-	record, found, err1 := reports.Get(b.Tx, r.owner(), r.By.String())
-	m, err2 := b.Tx.Message(r.Room, r.Message, engine.ID{})
-	if err := cmp.Or(err1, err2); err != nil || !found || m.User != author {
+	refs, err := allReports(b.Tx)
+	if err != nil {
 		return err
 	}
-	return cmp.Or(keptReports.SetIn(b, engine.OfServer, r.keptKey(), keptReport{r, record, author}),
-		reports.RemoveIn(b, r.owner(), r.By.String()), reportIndex.RemoveIn(b, engine.OfServer, r.key()))
+	for _, ref := range refs {
+		if cmp.Or(of.Room, ref.Room) != ref.Room || cmp.Or(of.Message, ref.Message) != ref.Message {
+			continue
+		}
+		if err := engine.IgnoreNotFound(ref.keep(b, by, of)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keep moves a report to the server, if a user's deletion covers its message and does not close it.
+func (r reportRef) keep(b *engine.Batch, by engine.ID, of engine.MessageRef) error {
+	record, found, err := reports.Get(b.Tx, r.owner(), r.By.String())
+	if err != nil || !found {
+		return err
+	}
+	m, err := b.Tx.Message(r.Room, r.Message, engine.ID{})
+	if err != nil {
+		return err
+	}
+	if m.User != by && of.Message.IsZero() {
+		return nil
+	}
+	if m.User != by {
+		record.Body, record.Trimmed = "", true
+	}
+	if err := keptReports.SetIn(b, engine.OfServer, r.keptKey(), keptReport{r, record, m.User}); err != nil {
+		return err
+	}
+	if err := reports.RemoveIn(b, r.owner(), r.By.String()); err != nil {
+		return err
+	}
+	return reportIndex.RemoveIn(b, engine.OfServer, r.key())
 }
 
 // allReports lists the stored reports, open or not, in order of message.
-func allReports(store engine.Store) (refs []reportRef, _ error) {
+func allReports(store engine.Reader) (refs []reportRef, _ error) {
 	index, err1 := reportIndex.List(store, engine.OfServer)
 	kept, err2 := keptReports.List(store, engine.OfServer)
 	for _, r := range index {

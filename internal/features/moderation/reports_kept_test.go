@@ -1,6 +1,7 @@
 package moderation
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -66,11 +67,17 @@ func TestModeratorHandlesReports(t *testing.T) {
 	withdrawn, removed := s.reportedPost(s.mallory), s.reportedPost(s.mallory)
 	s.done(s.Delete(t.Context(), s.mallory, s.room, withdrawn.ID))
 	s.done(s.Delete(t.Context(), s.ann, s.room, removed.ID))
-	if got := s.reports(s.ann); len(got) != 1 || got[0].Message.ID != withdrawn.ID {
-		t.Errorf("the moderator sees %+v", got)
+	quotes := map[engine.ID]string{}
+	for _, item := range s.reports(s.ann) {
+		quotes[item.Message.ID] = item.Message.Body + item.Reports[0].Body
+		_, err := dismiss(t.Context(), s.call(s.ann, item.Message), feature.None{})
+		s.must(err)
 	}
-	if _, err := dismiss(t.Context(), s.call(s.ann, withdrawn), feature.None{}); err != nil || len(s.reports(s.ann)) > 0 {
-		t.Errorf("after dismissing (%v): %+v", err, s.reports(s.ann))
+	if want := (map[engine.ID]string{withdrawn.ID: withdrawn.Body, removed.ID: ""}); !maps.Equal(quotes, want) {
+		t.Errorf("the moderator sees %q, want %q", quotes, want)
+	}
+	if got := s.reports(s.ann); len(got) > 0 {
+		t.Errorf("after dismissing: %+v", got)
 	}
 }
 

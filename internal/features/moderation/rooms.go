@@ -98,6 +98,7 @@ type NewRoomBan struct {
 	User   string `json:"user" schema:"Ref" arg:"USER"`
 	Reason string `json:"reason,omitempty" schema:"maxLength=300" flag:"reason" usage:"TEXT for the room's moderators"`
 	// DeleteMessages also deletes all the user's messages and reactions in the room, a large number of them in the background.
+	// A moderator of the server who has no role in the room may do that only to a newcomer.
 	DeleteMessages bool `json:"delete_messages,omitempty" flag:"delete-messages" usage:"also delete all their messages and reactions in the room"`
 }
 
@@ -116,7 +117,7 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 	role, err := c.Engine.Store().Role(c.Room, user.ID)
 	if user.ID == c.Who.User {
 		err = &engine.Error{Code: engine.CodeConflict, Message: "you cannot ban yourself: leave the room instead"}
-	} else if err == nil && (role > engine.RoleMember || user.Admin()) {
+	} else if err == nil && (role > engine.RoleMember || user.Staff()) {
 		err = authorize(c, engine.RightPromote)
 	}
 	if err != nil {
@@ -124,6 +125,9 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 	}
 	job, room := purgeJob{User: user.ID, Room: c.Room, By: c.Who.User}, engine.RecordOwner{Room: c.Room}
 	if in.DeleteMessages {
+		if err := mayPurgeRoom(c, user.ID); err != nil {
+			return none, err
+		}
 		if err := job.admit(c); err != nil {
 			return none, err
 		}

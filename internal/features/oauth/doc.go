@@ -13,7 +13,7 @@
 //     before its user has seen the host and clicked.
 //   - A grant is a sign-in, with a record of its limits. So all that ends sessions ends it, also on a node of an
 //     older release. Refreshing does not extend it. A suspension only pauses it.
-//   - Its tokens open only MCP, and never have the role of administrator (engine.TokenScope.Delegated).
+//   - Its tokens open only MCP, and never have the role of administrator or moderator (engine.TokenScope.Delegated).
 //   - Codes and tokens are signed, so the store has no secret of theirs, and any node verifies them.
 //   - A second use of a code or refresh token revokes the grant, but see refreshGrace. If two nodes accept one code
 //     at the same moment, only one's tokens work once they have each other's events.

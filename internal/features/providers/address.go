@@ -16,7 +16,7 @@ import (
 //   - whose address is unverified, if it has a password or has been used: its user may be somebody else.
 //     An unused one has no owner yet, and the administrator has named one by the address.
 //
-// A mistake of the provider must not open an administrator's account. Its owner gets ErrLinkFirst, and no second account.
+// A mistake of the provider must not open an account of the staff. Its owner gets ErrLinkFirst, and no second account.
 func (s *providedSignIn) accountByAddress(b *engine.Batch) (none engine.ID, _ error) {
 	address, malformed := email.Parse(cmp.Or(s.VerifiedEmail, s.UncheckedEmail))
 	if malformed != nil || s.Refusal != "" && s.invite.ID.IsZero() {
@@ -38,14 +38,14 @@ func (s *providedSignIn) accountByAddress(b *engine.Batch) (none engine.ID, _ er
 	if s.VerifiedEmail == "" {
 		return none, &engine.Error{Code: engine.CodeUnavailable, Message: "an account has this address, and the provider failed to say whether it is verified: sign in again"}
 	}
-	if u.Admin() {
+	if u.Staff() {
 		return none, ErrLinkFirst
 	}
 	return user, nil
 }
 
-// ErrLinkFirst refuses the first sign-on of a person whose address is an administrator's.
-var ErrLinkFirst = &NotAdmittedError{Reason: "an administrator's account has this address: link it in its settings, or with klatch admin provider link"}
+// ErrLinkFirst refuses the first sign-on of a person whose address is an administrator's or a moderator's.
+var ErrLinkFirst = &NotAdmittedError{Reason: "an administrator's or moderator's account has this address: link it in its settings, or with klatch admin provider link"}
 
 // namedIdentity is the identity, by FirstAccountOf, that has proved an address which an administrator gave the
 // account. A thief cannot have chosen it.

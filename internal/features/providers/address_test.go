@@ -49,6 +49,16 @@ func TestAdministratorGetsNoSecondAccount(t *testing.T) {
 	}
 }
 
+func TestModeratorIsNotFoundByAddress(t *testing.T) {
+	x := enginetest.NewTeam(t)
+	x.Do(x.Managing(x.Ann.User), "adminChangeUser", `{"role":"moderator"}`)
+	x.GiveAddress(x.Ann.User, "ann", true)
+	_, _, err := providers.SignInProvided(t.Context(), x.Engine, providers.ProvidedUser{Issuer: issuer, Subject: "1", VerifiedEmail: "ann@example.org"}, "")
+	if !errors.Is(err, providers.ErrLinkFirst) {
+		t.Errorf("the sign-on returns %v", err)
+	}
+}
+
 func TestUncheckedAddressMakesNoSecondAccount(t *testing.T) {
 	x := enginetest.NewTeam(t)
 	x.AddUnclaimed("invited")

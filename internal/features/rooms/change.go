@@ -20,7 +20,7 @@ const (
 // public: everybody can then read its whole past.
 func UpdateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, room engine.ID, c engine.RoomChange) (engine.RoomView, engine.Receipt, error) {
 	r, role, err := e.Enter(who, room, engine.ActRename)
-	if err == nil && role < engine.RoleModerator { // an administrator
+	if err == nil && role < engine.RoleModerator { // one of the server's staff
 		ctx = engine.Auditing(ctx, who, engine.AuditEntry{Action: "change_room"})
 	}
 	if c == (engine.RoomChange{Topic: c.Topic}) {
@@ -30,6 +30,9 @@ func UpdateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, roo
 		if _, _, err = e.Enter(who, room, engine.ActOpen); errors.Is(err, engine.ErrForbidden) {
 			err = ErrOpening
 		}
+	}
+	if err == nil && !r.Private && c.Private != nil && *c.Private {
+		err = mayHide(e, who, room)
 	}
 	if err == nil {
 		c, err = CheckedChange(c)

@@ -121,6 +121,9 @@ func RemoveMember(ctx context.Context, e *engine.Engine, who *engine.Identity, r
 		return engine.Receipt{}, engine.ErrNotFound
 	}
 	if user != who.User {
+		if err := mayRemoveStaff(e, who, room, user); err != nil {
+			return engine.Receipt{}, err
+		}
 		ctx = engine.Auditing(ctx, who, engine.AuditEntry{Action: "remove_member", Room: room, User: user})
 	}
 	return WriteRole(ctx, e, who, room, user, engine.RoleNone)

@@ -58,7 +58,7 @@ func checkRole(e *engine.Engine, by engine.ID, r engine.Room, user engine.ID, ha
 	if stepsDown := had == engine.RoleOwner && role < had; !stepsDown && !promotesGuest {
 		return nil
 	}
-	if exempt, err := e.Trusted(&engine.Identity{User: by}, engine.RoleNone); err != nil || exempt {
+	if exempt, err := repairsRooms(e, by); err != nil || exempt {
 		return err
 	}
 	if promotesGuest {

@@ -19,6 +19,7 @@ var namedActions = []struct {
 	{"read", engine.Right(engine.ActRead)}, {"join", engine.Right(engine.ActJoin)}, {"leave", engine.Right(engine.ActLeave)}, {"post", engine.Right(engine.ActPost)}, {"react", engine.Right(engine.ActReact)},
 	{"edit_own", engine.Right(engine.ActEditOwn)}, {"delete_own", engine.Right(engine.ActDeleteOwn)}, {"delete_others", engine.Right(engine.ActDeleteOthers)},
 	{"change_room", engine.Right(engine.ActRename)}, {"make_public", engine.Right(engine.ActOpen)}, {"add_members", engine.Right(engine.ActInvite)}, {"set_roles", engine.Right(engine.ActPromote)},
+	{"make_private", engine.Right(engine.ActHide)},
 	{"remove_members", engine.Right(engine.ActRemove)}, {"delete_room", engine.Right(engine.ActDeleteRoom)},
 }
 
@@ -38,6 +39,9 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 	for _, a := range namedActions {
 		if a.right == engine.Right(engine.ActJoin) && role != engine.RoleNone || a.right == engine.Right(engine.ActOpen) && !r.Private {
 			continue // permitted, but without effect
+		}
+		if a.right == engine.Right(engine.ActHide) && r.Private {
+			continue // likewise
 		}
 		if a.right == engine.RightPost && alone == "deleted" {
 			continue // Authorize still permits pins
@@ -77,7 +81,7 @@ func ServerRights(e *engine.Engine, who *engine.Identity) (rights []engine.Right
 	for _, r := range []struct {
 		name  engine.RightName
 		check func(*engine.Identity) error
-	}{{"create_room", e.MayCreateRoom}, {"administer", e.Administers}} {
+	}{{"create_room", e.MayCreateRoom}, {"moderate", e.Moderates}, {"administer", e.Administers}} {
 		if err := r.check(who); err == nil {
 			rights = append(rights, r.name)
 		} else if !engine.Denied(err) {

@@ -14,8 +14,8 @@
 // The first factor ends all other tokens and links of its user. Their password hash and later links get a
 // form that earlier releases refuse.
 //
-// A session that is older than the requirement continues, but without the role of administrator until its
-// user adds a factor: see accounts.WithholdsAdmin.
+// A session that is older than the requirement continues, but without the role of administrator or moderator
+// until its user adds a factor: see accounts.WithholdsAdmin.
 //
 // # Guarantees
 //

@@ -36,7 +36,7 @@ var Feature = feature.Feature{
 		{ID: "adminRequireFactor", Access: feature.Admin, Summary: "Set who must have a second factor. An administrator needs fresh proof, and a factor of their own",
 			Method: "PUT", Path: "/admin/two-factor", Handler: feature.Handle(setRequirement),
 			Command: "require", Usage: "set who must have a second factor", Samples: []string{"admins", "everyone"},
-			Help: "WHO is nobody, admins or everyone. People without a factor add one at their next sign-in, and the page asks them now. klatch admin user list --kind no-factor lists them."},
+			Help: "WHO is nobody, admins or everyone; admins includes the moderators of the server. People without a factor add one at their next sign-in, and the page asks them now. klatch admin user list --kind no-factor lists them."},
 		{ID: "adminGetFactors", Access: feature.Admin, Summary: "A user's second factors",
 			Method: "GET", Path: "/admin/users/{user}/factors", Handler: feature.Handle(showOther),
 			Command: "list", Usage: "list a user's second factors"},
