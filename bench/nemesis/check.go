@@ -50,7 +50,7 @@ func Check(h *History, a *Answers) *Verdict {
 	c.erasure(&h.erasure)
 	c.presence()
 	c.faults()
-	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks, badTotal: h.crowd.wrong, badBlock: h.badBlocks, badJob: h.badJobs, badCall: h.badCalls, badStream: h.badStreams, unnotified: h.unnotified, badImport: h.imports.wrong} {
+	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks, badTotal: h.crowd.wrong, badBlock: h.badBlocks, badJob: h.badJobs, badRank: h.badRanks, badCall: h.badCalls, badStream: h.badStreams, unnotified: h.unnotified, badImport: h.imports.wrong} {
 		for _, why := range list {
 			c.v.charge(crime, "%s", why)
 		}

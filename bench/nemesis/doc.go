@@ -90,6 +90,11 @@
 // An administrator schedules messages, and changes a group that grants a room (planner.go). In the end every
 // node must show each message once, and the members that the group says.
 //
+// # Ranks
+//
+// During each partition one side demotes a moderator, and both sides change another account's role (ranks.go).
+// After the round every node must show and enforce the same roles, and refuse the demoted moderator.
+//
 // # Calls
 //
 // A moderator mutes and removes a member of a call on a fake LiveKit (calls.go). No node may ever remove the

@@ -32,6 +32,7 @@ type fleet struct {
 	jobs     bool     // likewise: scheduled messages, and groups that grant rooms
 	confirms bool     // likewise: Klatch-Unconfirmed
 	guests   bool     // likewise, and second factors
+	ranks    bool     // likewise: moderators of the server
 
 	livekit       *fakelivekit.Server // nil: the binary has no calls
 	livekitServer http.Server
@@ -55,6 +56,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	f.confirms = hasFlag(c.Binary, "cluster", "serve-alone")
 	f.jobs = hasFlag(c.Binary, "admin group detach", "--yes")
 	f.guests = hasFlag(c.Binary, "admin invite add", "--guest-room")
+	f.ranks = hasFlag(c.Binary, "admin user role", "moderator")
 	f.imports = hasFlag(c.Binary, "admin import", "--people")
 	c.continuous = c.continuous && hasFlag(c.Binary, "serve", "--backup-bucket")
 	f.continuous = c.continuous

@@ -29,6 +29,7 @@ type History struct {
 
 	badCalls     []string
 	badJobs      []string
+	badRanks     []string
 	scheduled    int // messages that had to be sent
 	cancelled    int // scheduled texts that must not be sent
 	badBlocks    []string

@@ -84,7 +84,7 @@ func plan() []Config {
 		c.Time, c.Longest = 16*time.Second, 4*time.Second
 		one, most := c, c
 		most.Concern, most.Network, most.Time = "majority", Proxy, 10*time.Second
-		most.First = killImporting
+		one.First, most.First = Isolate, killImporting
 		if c.Only != "" || c.Nodes < 2 || *commit != "" { // these are meant for gossip
 			return []Config{one, most}
 		}

@@ -61,6 +61,7 @@ type run struct {
 	receiver  *receiver  // nil: the binary has no webhooks
 	archivist *archivist // nil: it cannot erase
 	migrator  *migrator  // nil: it cannot import
+	staff     *staff     // nil: it has no moderators
 	crowd     *crowd     // empty if it has no polls
 	users     []*user
 	sessions  []*session // of every user, which the user writes through
@@ -104,6 +105,13 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if r.fleet.guests {
 		if err := visitor.open(ctx); err != nil {
 			return nil, fmt.Errorf("add a guest with a second factor: %w", err)
+		}
+	}
+	if r.fleet.ranks {
+		var err error
+		r.staff, err = openStaff(ctx, r.fleet, r.rec)
+		if err != nil {
+			return nil, fmt.Errorf("add the staff: %w", err)
 		}
 	}
 	plans := &planner{user: user{name: "planner", fleet: r.fleet, rec: r.rec}}
@@ -258,21 +266,34 @@ const failuresTaken = 3
 // torment does one round of faults after the other.
 func (r *run) torment(ctx context.Context) {
 	s := newSchedule(r.config)
-	strikes := &strikes{strict: r.config.strict(), fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds), archivist: r.archivist, migrator: r.migrator}
+	strikes := &strikes{strict: r.config.strict(), fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds), archivist: r.archivist, migrator: r.migrator, staff: r.staff}
 	failed := 0
 	for done := 0; r.rec.now() < r.config.Time || done < r.config.Faults; {
 		round := s.next()
 		r.planImports(&round, done)
+		if r.staff != nil && slices.ContainsFunc(round.faults, Fault.cuts) {
+			r.last(r.staff.appoint(ctx))
+		}
 		if r.round(ctx, strikes, round) != nil {
 			failed++
 			r.last(strikes.revive(ctx))
 		} else {
 			r.crowd.audit(ctx, false)
+			r.checkStaff(ctx)
 		}
 		if done += len(round.faults); failed >= failuresTaken || ctx.Err() != nil {
 			return
 		}
 		retry.Sleep(ctx, round.rest)
+	}
+}
+
+func (r *run) checkStaff(ctx context.Context) {
+	if r.staff == nil {
+		return
+	}
+	if done := r.staff.check(ctx); done != "" {
+		r.progress(done)
 	}
 }
 

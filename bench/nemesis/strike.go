@@ -21,6 +21,7 @@ type strikes struct {
 	sessions  []*session
 	archivist *archivist // nil: the binary cannot erase
 	migrator  *migrator  // nil: it cannot import
+	staff     *staff     // nil: it has no moderators
 	strict    bool       // see Config.strict
 }
 
@@ -96,11 +97,12 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 	case Full:
 		return s.full(ctx, n, f)
 	}
-	out, in := f.rules()
-	s.network(f, out, in)
-	retry.Sleep(ctx, f.For)
-	s.network(f, Rule{}, Rule{})
-	return nil
+	return s.whileDisturbed(ctx, f, f.For, func() error {
+		if s.staff != nil && f.cuts() {
+			s.staff.change(ctx, f)
+		}
+		return nil
+	})
 }
 
 // searchTime is how long a starting node looks for its peers.
