@@ -258,7 +258,7 @@ func administerReports(ada *window, n *node, a, bob, eve *caller, room string) *
 	w.Until("see reports alone", `document.querySelectorAll(".admin nav li").length === 1 && document.querySelectorAll("[data-testid=row]").length === 2`)
 	w.Until("be offered a ban from the room only", `((t) => t.includes("Ban from room") && !t.includes("Ban and delete"))(document.querySelector("main").textContent)`)
 	w.Until("see what the author has deleted", `/The author deleted this message.*Tea is better/.test(document.querySelector("main").textContent)`)
-	w.Click("Dismiss: Eve")
+	w.Click("Close report: Eve")
 	w.Until("have one left", `document.querySelector("[data-testid=reports-badge]").textContent === "1"`)
 
 	ada.section("Reports")

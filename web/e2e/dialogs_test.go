@@ -59,7 +59,8 @@ var editedDialogs = map[string][]editedDialog{
 	"administration": {
 		{"admin/askRole", "#people > Manage Bob Kahn > Change role", "role"},
 		{"admin/askEmail", "#people > Manage Bob Kahn > E-mail address", "email"},
-		{"admin/askBan", "#people > Manage Bob Kahn > Ban", "reason"},
+		{"admin/banUser", "#people > Manage Bob Kahn > Ban", "reason"},
+		{"admin/banNetwork", "#bans > Ban a network", "network"},
 		{"admin/deleteAccount", "#people > Manage Bob Kahn > Delete account", "delete_messages"},
 		{"admin/askRecovery", "#people > Manage Bob Kahn > Recover account", "email"},
 		{"admin/askInvitation", "#people > Invite people", "note"},

@@ -80,6 +80,7 @@ export const enLazy = {
   setUpFactor: "Set up now",
   administration: "Administration",
   reportsLink: "Reports",
+  moderationLink: "Moderation",
   wasReported: "A message was reported.",
   openReports: (n: number) => plural(n, { one: "# open report", other: "# open reports" }),
   copied: "Copied.",

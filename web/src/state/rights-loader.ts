@@ -87,10 +87,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
     const partners = r?.direct && store.people.members.get(r.id)?.filter((m) => m.id !== store.myId).map(({ id, left }) => [left, blocked.value.has(id), store.people.statusOf(id) === "offline"]); // as a disabled account is
     return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, !r.archived, !r.announcement, r.slow_mode_s ?? 0].join() : "";
   });
-  effect(() => {
-    if (account.value && !store.watching) void open.value; // with long-polling, only a small room tells a user of their new role
-    return account.value ? untracked(() => load("")) : undefined;
-  });
+  effect(() => (account.value ? untracked(() => load("")) : undefined));
   effect(() => (room.value ? untracked(() => load(open.value)) : undefined));
 
   // The rights also say what to call a direct room without other members.

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { loadAdminWords, words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
-import { knownRights, mayOnServer } from "../../state/rights.ts";
+import { isStaff, knownRights, mayOnServer } from "../../state/rights.ts";
 import { Brand } from "../../ui/brand.tsx";
 import { closeDialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
@@ -64,6 +64,15 @@ const groups: Record<Group, Section[]> = {
   system: ["retention", "server"],
 };
 
+/** The sections that moderators of the server may open, in the order of their navigation. */
+const forModerators: Section[] = ["reports", "bans", "audit"];
+
+/** Returns the sections that the user may open. The moderators of rooms have only their reports. */
+function allowedSections(): Section[] {
+  if (mayOnServer("administer")) return Object.keys(sections) as Section[];
+  return isStaff() ? forModerators : ["reports"];
+}
+
 /** The sections that set what older nodes do not support. */
 const versioned: Section[] = ["people", "invitations", "bots", "settings"];
 
@@ -83,7 +92,7 @@ function Area({ section }: { section: string }) {
 function Admin({ asked }: { asked: string }) {
   const reports = useOpenReports(useChat(), revision.value);
   const administers = mayOnServer("administer");
-  const names: Section[] = administers ? (Object.keys(sections) as Section[]) : ["reports"];
+  const names = allowedSections();
   const current = names.find((name) => name === asked) ?? names[0]!;
   const Current = sections[current];
   const root = useRef<HTMLDivElement>(null);
@@ -104,7 +113,7 @@ function Admin({ asked }: { asked: string }) {
   );
   return (
     <div class="admin" ref={root}>
-      <nav aria-label={common.administration}>
+      <nav aria-label={administers ? common.administration : common.moderationLink}>
         <div class="brand">
           <Brand />
         </div>
@@ -124,7 +133,7 @@ function Admin({ asked }: { asked: string }) {
               ))}
             </>
           ) : (
-            <ul>{link("reports")}</ul>
+            <ul>{names.map(link)}</ul>
           )}
         </div>
       </nav>

@@ -6,7 +6,7 @@ import { useEffect } from "preact/hooks";
 import { remember, remembered } from "../../offline/local-storage.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
-import { isGuest, knownRights, mayOnServer } from "../../state/rights.ts";
+import { isGuest, isStaff, knownRights } from "../../state/rights.ts";
 import { isAlert } from "../moderation/alert-data.ts";
 import { poll } from "./poll.ts";
 
@@ -18,7 +18,7 @@ const none = { user: "", items: [] as ReportList["items"], askedAt: 0 };
 /** The open reports as of the server's time `askedAt`, and for whom: another user may sign in. */
 const open = signal(none);
 
-export const knownReports = (chat: Chat): typeof none => ((mayOnServer("administer") || moderates(chat)) && open.value.user === chat.store.myId ? open.value : none);
+export const knownReports = (chat: Chat): typeof none => ((isStaff() || moderates(chat)) && open.value.user === chat.store.myId ? open.value : none);
 
 export async function loadReports(chat: Chat): Promise<ReportList> {
   const user = chat.store.myId;
@@ -34,7 +34,8 @@ let preloaded = ""; // for this user, until the first poll
 
 /** Reads the reports with a start's other reads, before the rights are known. */
 export function preloadReports(chat: Chat): void {
-  if (chat.store.me.peek()?.role !== "admin" && !moderates(chat)) return;
+  const role = chat.store.me.peek()?.role;
+  if (role !== "admin" && role !== "moderator" && !moderates(chat)) return;
   preloaded = chat.store.myId;
   const outdate = (): void => {
     preloaded = "";
@@ -47,7 +48,7 @@ export function preloadReports(chat: Chat): void {
 /** Returns the number of open reports, and a text that changes with them. They load again at once when `watch` changes. */
 export function useOpenReports(chat: Chat, watch?: unknown): { count: number; ids: string } {
   // The server decides which reports a user sees. Roles only spare plain members the requests.
-  const polls = mayOnServer("administer") || moderates(chat);
+  const polls = isStaff() || moderates(chat);
   useEffect(() => {
     if (!polls) return undefined;
     const known = preloaded === chat.store.myId && watch === undefined;
@@ -57,15 +58,15 @@ export function useOpenReports(chat: Chat, watch?: unknown): { count: number; id
   useEffect(() => (polls ? chat.client.on("message", (m) => void (isAlert(m) && loadReports(chat).catch(ignore))) : undefined), [polls]);
   const rooms = chat.store.rooms.joined.value.filter((r) => !r.direct && r.role !== "member").map((r) => r.id);
   const ready = chat.store.connection.value === "online" && "" in knownRights.value;
-  useEffect(() => void (polls && ready && subscribe(chat, rooms).catch(ignore)), [ready, mayOnServer("administer"), rooms.join()]);
+  useEffect(() => void (polls && ready && subscribe(chat, rooms).catch(ignore)), [ready, isStaff(), rooms.join()]);
   const { items } = knownReports(chat);
   return { count: items.length, ids: items.map((r) => r.message.id + r.reports.length).join() };
 }
 
-/** Asks for alerts of the reports in some rooms. An administrator gets those of all rooms. The server keeps them, so a browser asks once a day. */
+/** Asks for alerts of the reports in some rooms. The staff gets those of all rooms. The server keeps them, so a browser asks once a day. */
 async function subscribe(chat: Chat, moderated: string[]): Promise<void> {
   const user = chat.store.myId;
-  const rooms = mayOnServer("administer") ? [""] : [...moderated].sort();
+  const rooms = isStaff() ? [""] : [...moderated].sort();
   const wanted = [user, rooms].join();
   const [known, at] = remembered("alerts")?.split(" ") ?? [];
   if (known === wanted && Date.now() - Number(at) < renewAfter) return;

@@ -7,6 +7,7 @@ import type { Chat } from "../../state/chat.ts";
 import { community } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
 import { passwordLink } from "../../state/links.ts";
+import { isAppMode } from "../../state/rights.ts";
 import { shownName } from "../../state/user-names.ts";
 import { briefTime, pastTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -17,7 +18,8 @@ import { banAndDelete } from "../moderation/open-dialog.tsx";
 import { downloadExport } from "../settings/export.tsx";
 import { agentOf } from "../settings/user-agent.ts";
 import { attempt, change, confirmed, edit, get, reveal, revision, show, type Action } from "./actions.tsx";
-import { banUser, liftBan } from "./bans.tsx";
+import { banUser } from "./ban-dialog.ts";
+import { liftBan } from "./bans.tsx";
 import { askEmail, mailPasswordLink } from "./email.ts";
 import { Tile } from "./glyph.tsx";
 import { invite } from "./invitations.tsx";
@@ -44,6 +46,7 @@ export function People() {
         <select name="kind" aria-label={words.filter} onChange={(e) => (kind.value = e.currentTarget.value)}>
           <option value="">{words.everyone}</option>
           <option value="admin">{words.administrators}</option>
+          {!isAppMode() && <option value="moderator">{words.serverModerators}</option>}
           <option value="guest">{words.guests}</option>
           <option value="disabled">{words.disabled}</option>
           <option value="suspended">{words.suspended}</option>
@@ -61,7 +64,7 @@ export function accountRow(a: Account): Required<Pick<Row, "key" | "sign" | "tit
     key: a.id,
     sign: <Avatar id={a.id} name={title} picture={a.avatar} />,
     title,
-    tags: [a.role === "admin" && [words.administrator], a.role === "guest" && [common.guest], a.disabled && !a.deleted && [a.suspended ? words.suspended : words.disabled, "bad"]],
+    tags: [a.role === "admin" && [words.administrator], a.role === "moderator" && [common.roles.moderator], a.role === "guest" && [common.guest], a.disabled && !a.deleted && [a.suspended ? words.suspended : words.disabled, "bad"]],
     details: [!a.deleted && `@${a.username}`, words.created(pastTime(a.created_at)), a.last_sign_in_at && words.lastSignIn(pastTime(a.last_sign_in_at))],
   };
 }
@@ -91,10 +94,13 @@ function personRow(chat: Chat, a: Account, banned: boolean): Row {
 const update = (a: Account, c: AccountChange) => change("PATCH", `/admin/users/${a.id}`, c);
 
 function askRole(a: Account): void {
+  const roles = [["user", words.member], ["moderator", common.roles.moderator], ["admin", words.administrator], ["guest", common.guest]] as const;
+  const options = roles.filter(([role]) => role !== "moderator" || !isAppMode() || a.role === role);
+  const hints = [!isAppMode() && words.moderatorHint, words.roleHint, words.guestHint];
   edit({
     title: shownName(a),
     text: a.role === "admin" ? words.demoteText : "",
-    fields: [{ name: "role", label: words.role, value: a.role, options: [["user", words.member], ["admin", words.administrator], ["guest", common.guest]], hint: `${words.roleHint} ${words.guestHint}` }],
+    fields: [{ name: "role", label: words.role, value: a.role, options, hint: hints.filter(Boolean).join(" ") }],
     then: (v) => update(a, { role: v["role"] as Account["role"] }),
   });
 }

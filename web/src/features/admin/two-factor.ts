@@ -15,7 +15,7 @@ export function useFactorRequirement(): { fields: Field[]; save: (values: Values
   const stored = useSignal<FactorRequirement | null>(null);
   useEffect(() => void get<FactorRequirement>(path).then((s) => (stored.value = s), () => undefined), []); // after a failure the form works without this setting
   const value = stored.value?.required_of;
-  const options = [["nobody", words.nobody], ["admins", words.administrators], ["everyone", words.everyone]] as const;
+  const options = [["nobody", words.nobody], ["admins", words.moderators], ["everyone", words.everyone]] as const;
   return {
     fields: value ? [{ name: "required_of", label: words.whoNeedsFactor, hint: words.whoNeedsFactorHint, value, options }] : [],
     async save({ required_of, ...others }) {

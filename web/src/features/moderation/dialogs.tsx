@@ -1,20 +1,16 @@
 // The dialogs that report a message, remove reactions and ban a user.
 
-import type { Message, PurgeResult, Room, User } from "@klatch/client";
+import type { Message, PurgeResult, Room } from "@klatch/client";
 import { words } from "../../i18n/dialog-words.ts";
 import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
+import { can, mayOnServer } from "../../state/rights.ts";
 import { roomName } from "../../state/room-text.ts";
-import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Form, type Field, type Values } from "../../ui/form.tsx";
 import { toast } from "../../ui/toast.tsx";
-
-export type Target = Pick<User, "id" | "username" | "display_name">;
-
-/** On the page it has the username too: a spammer may have copied another's display name. */
-const nameOf = (user: Target): string => (import.meta.env.WIDGET ? isolated(shownName(user)) : shownName(user) === user.username ? isolated(`@${user.username}`) : `${isolated(shownName(user))} (${isolated(`@${user.username}`)})`);
+import { nameOf, type Target } from "./target.ts";
 
 const reasonOf = (v: Values): string | undefined => v["reason"]!.trim() || undefined;
 
@@ -63,10 +59,8 @@ export function RemoveReactions({ message: m }: { message: Message }) {
 }
 
 export function BanAndDelete({ user, done }: { user: Target; done: (() => void) | undefined }) {
-  const fields: Field[] = [
-    { name: "reason", label: words.optionalReason, hint: words.banReasonShown },
-    { name: "revoke_invite", label: words.revokeTheirInvite, hint: words.revokeTheirInviteHint, type: "checkbox" },
-  ];
+  const fields: Field[] = [{ name: "reason", label: words.optionalReason, hint: words.banReasonShown }];
+  if (mayOnServer("administer")) fields.push({ name: "revoke_invite", label: words.revokeTheirInvite, hint: words.revokeTheirInviteHint, type: "checkbox" });
   const ban = async (v: Values): Promise<string> => {
     const result = await api.request<PurgeResult>("POST", "/admin/bans/purge", { user: user.id, reason: reasonOf(v), revoke_invite: v["revoke_invite"] === "true" });
     done?.();
@@ -78,9 +72,10 @@ export function BanAndDelete({ user, done }: { user: Target; done: (() => void) 
 
 export function BanFromRoom({ room, user, done }: { room: Room; user: Target; done: (() => void) | undefined }) {
   const chat = useChat();
+  const byRank = !can(room.id, "set_roles") && room.role !== "moderator"; // a moderator of the server
   const fields: Field[] = [
     { name: "reason", label: words.optionalReason },
-    { name: "delete_messages", label: words.deleteTheirMessages, type: "checkbox" },
+    { name: "delete_messages", label: words.deleteTheirMessages, type: "checkbox", ...(byRank && { hint: words.onlyOfNewcomers }) },
   ];
   const ban = async (v: Values): Promise<string> => {
     await api.request("POST", `/rooms/${room.id}/bans`, { user: user.id, reason: reasonOf(v), delete_messages: v["delete_messages"] === "true" });

@@ -1,6 +1,6 @@
 import type { Message, Room } from "@klatch/client";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
-import type { Target } from "./dialogs.tsx";
+import type { Target } from "./target.ts";
 
 const dialogs = () => import("./dialogs.tsx");
 

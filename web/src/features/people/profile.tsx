@@ -20,6 +20,7 @@ import { closeDialog, Confirm, openDialog } from "../../ui/dialog.tsx";
 import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
 import { Menu, Popover, type Anchor } from "../../ui/popover.tsx";
 import { addStyles } from "../../ui/styles.ts";
+import { banFromServer, mayBan } from "../moderation/may-ban.ts";
 import { mayRemove } from "../moderation/may-remove.ts";
 import { banAndDelete, banFromRoom } from "../moderation/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
@@ -129,6 +130,7 @@ function MoreActions({ chat, user, anchor }: Pick<PersonProps, "chat" | "anchor"
   const items = [
     blocked ? { label: words.unblock, run: block } : { label: words.block, run: ask },
     room !== undefined && mayRemove(chat, room.id, id, "ban_members") && { label: words.banFromRoom, run: () => banFromRoom(room, user) },
+    mayBan(user) && { label: words.banFromServer, danger: true, run: () => banFromServer(user) },
     mayOnServer("administer") && { label: words.banAndDelete, danger: true, run: () => banAndDelete(user) },
   ];
   return <Menu anchor={anchor} title={chat.names.titleOf(id)} items={items} />;

@@ -55,7 +55,7 @@ function General({ chat, room: r }: { chat: Chat; room: Room }) {
     const all: (Field | false)[] = [
       manages && { name: "title", label: words.roomName, value: roomName(r), required: true },
       (manages || can(r.id, "set_topic")) && { name: "topic", label: words.topic, value: r.topic },
-      manages && (!r.private || can(r.id, "make_public")) && { name: "private", label: words.private, type: "checkbox", hint: words.privateHint, value: String(r.private) },
+      manages && can(r.id, r.private ? "make_public" : "make_private") && { name: "private", label: words.private, type: "checkbox", hint: words.privateHint, value: String(r.private) },
       mayOnServer("administer") && !r.private && !r.archived && v["private"] !== "true" && { name: "newcomers", label: words.forNewcomers, type: "checkbox", value: String(r.default ?? false) },
     ];
     return all.filter((f) => f !== false);
