@@ -50,6 +50,7 @@ func TestWalk(t *testing.T) {
 	walkCalls(t, n, admin, ann, bob)
 	walkRetention(t, n, room, admin)
 	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
+	admin.do("DELETE", "/admin/bans?user=adminpurgenewcomers", nil).want(204) // walkFeatures names it after the operation
 	walkCommunity(t, n, admin, ann)
 	walkAdmin(t, admin, bob)
 	walkEmail(t, n, admin)
