@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"image/color"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/newcomers"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
 	"github.com/klatch-chat/klatch/internal/testenv/calltest"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -82,7 +84,9 @@ func walkFeatures(room, victim string, owner, admin caller) {
 			if (op.ID == rt.id || rt.admin && op.AdminPath() == rt.path && op.Method == rt.method) && op.Input != nil {
 				body = fill.Replace(op.Example)
 				if strings.Contains(op.Example, "{newcomer}") {
-					body = strings.ReplaceAll(op.Example, "{newcomer}", enginetest.AddNewcomer(owner.t, owner.n.engine, strings.ToLower(op.ID)).Username)
+					raider := enginetest.AddNewcomer(owner.t, owner.n.engine, strings.ToLower(op.ID))
+					must(owner.t, newcomers.RememberNetwork(owner.t.Context(), owner.n.engine, raider.ID, netip.MustParseAddr("198.51.100.7")))
+					body = strings.ReplaceAll(op.Example, "{newcomer}", raider.Username)
 				}
 			}
 			if creator, found := features.Creator(op); found && op.ID == rt.id {
@@ -481,7 +485,7 @@ func checkAudit(t *testing.T, n *node) {
 		}
 	}
 	for _, rt := range operatorRoutes {
-		if rt.audited() && rt.id != "testOutgoingWebhook" && rt.id != "adminUnbanNewcomerNetworks" && !actions[rt.auditAction()] {
+		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[rt.auditAction()] {
 			t.Errorf("the audit log has no entry of %s", rt.id)
 		}
 	}

@@ -52,7 +52,7 @@ var Feature = feature.Feature{
 		Method:  "POST", Path: "/admin/newcomers/purge", Names: true, AuditAs: "-", Errors: feature.Conflict, Handler: feature.Handle(purge),
 		Command: "ban-and-delete", Usage: "ban some newcomers and delete all their messages",
 		Help:    "It removes the same as klatch admin moderation ban-and-delete. If one of the accounts is not a newcomer, nothing changes.",
-		Samples: []string{"mallory trudy --reason spam --ban-networks --yes"}, Example: `{"users":["{newcomer}"]}`,
+		Samples: []string{"mallory trudy --reason spam --ban-networks --yes"}, Example: `{"users":["{newcomer}"],"ban_networks":true}`,
 		Confirm: func(typed map[string]any) string {
 			return fmt.Sprintf("ban %v and permanently delete all their messages, reactions, votes and memberships", typed["users"])
 		},

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { words } from "../../src/i18n/admin/words.ts";
 
 // Their AuditAs keeps them out of the log, or names another action.
-const unlogged = ["post_message", "change_message", "remove_room_ban", "check_calls"];
+const unlogged = ["post_message", "change_message", "remove_room_ban", "check_calls", "trust_newcomers", "purge_newcomers"];
 
 test("the audit log has words for every change by an administrator", () => {
   const { paths } = JSON.parse(readFileSync(`${import.meta.dirname}/../../../docs/openapi.json`, "utf8")) as { paths: Record<string, Record<string, { operationId: string }>> };
