@@ -43,6 +43,13 @@ func (e *Engine) ChargeRoom(who *Identity, r Room, c RoomChange) error {
 	return e.charge(who, e.userRate, jsondata.Size(sent)/e.messageTokenBytes())
 }
 
+// ChargeArchiving takes the further tokens for archiving a room or bringing it back, which moves the room in
+// every member's index.
+func (e *Engine) ChargeArchiving(who *Identity, r Room) error {
+	const membersPerToken = 50
+	return e.charge(who, e.userRate, r.Members/membersPerToken)
+}
+
 // chargeAppend takes tokens as the text of a stream grows. Appends have taken none of the user's.
 func (e *Engine) chargeAppend(who *Identity, st *stream, text string) error {
 	size, unit := int64(jsondata.Size(text)), int64(e.messageTokenBytes())

@@ -208,9 +208,9 @@ func (e *Engine) parseRoomRef(ref string) (id ID, done bool, err error) {
 	return ID{}, false, nil
 }
 
-// FindRoom returns the ID of a room, given its ID, its name or "key:" and its key, for callers who
-// manage all rooms. It does not check whether the caller may see the room. An ambiguous name
-// returns a conflict.
+// FindRoom returns the ID of a room, given its ID, its name, "key:" and its key, or else its title, for
+// callers who manage all rooms. It does not check whether the caller may see the room. An ambiguous name
+// or title returns a conflict.
 func (e *Engine) FindRoom(ref string) (ID, error) {
 	if id, done, err := e.parseRoomRef(ref); done {
 		return id, err
@@ -218,6 +218,9 @@ func (e *Engine) FindRoom(ref string) (ID, error) {
 	n, err := e.candidates(ref)
 	if err != nil {
 		return ID{}, err
+	}
+	if n.unused() {
+		return e.findShown(ref)
 	}
 	id, err := e.only(n)
 	if errors.Is(err, errSeveralRooms) { // any conflict
@@ -232,11 +235,13 @@ func (e *Engine) FindRoom(ref string) (ID, error) {
 	return id, err
 }
 
+// maxNamesakesShown is how many candidates an error lists.
+const maxNamesakesShown = 5
+
 // someOf lists the first few candidates for an ambiguous name.
 func someOf(candidates []string) string {
-	const most = 5
-	if len(candidates) > most {
-		candidates = append(candidates[:most], "...")
+	if len(candidates) > maxNamesakesShown {
+		candidates = append(candidates[:maxNamesakesShown], "...")
 	}
 	return strings.Join(candidates, ", ")
 }

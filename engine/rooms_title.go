@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -35,15 +37,66 @@ func NameFor(title string) string {
 	return name
 }
 
-// RoomTitled finds a room by a title from which its name was derived, for callers who manage all rooms.
-func (e *Engine) RoomTitled(title string) (ID, error) {
-	id, err := e.FindRoom(NameFor(title))
+// RoomScanner is the part of a Store that FindTitled needs.
+type RoomScanner interface {
+	ScanRooms(after ID, fn func(Room) (more bool)) error
+}
+
+// FindTitled returns the only room that has a title, in any case. It reads all rooms, because titles have no index.
+func FindTitled(in RoomScanner, title string) (ID, error) {
+	if title == "" {
+		return ID{}, ErrNotFound
+	}
+	var found ID
+	var names []string
+	err := in.ScanRooms(ID{}, func(r Room) bool {
+		if strings.EqualFold(r.Title, title) {
+			found = r.ID
+			names = append(names, r.ID.String())
+		}
+		return len(names) <= maxNamesakesShown
+	})
+	switch {
+	case err != nil:
+		return ID{}, err
+	case len(names) == 0:
+		return ID{}, ErrNotFound
+	case len(names) > 1:
+		return ID{}, &Error{Code: CodeConflict, Message: fmt.Sprintf("several rooms have this title: specify one by its name or id (%s)", someOf(names))}
+	}
+	return found, nil
+}
+
+// findShown finds a room by what clients show of it: its title, or # and its name or title.
+// App mode accepts no titles, because customers may have written them.
+func (e *Engine) findShown(ref string) (ID, error) {
+	if e.AppMode() {
+		return ID{}, ErrNotFound
+	}
+	if strings.HasPrefix(ref, "#") {
+		id, err := e.FindRoom(strings.TrimLeft(ref, "#"))
+		if !errors.Is(err, ErrNotFound) {
+			return id, err
+		}
+	}
+	return e.findByTitle(ref)
+}
+
+// findByTitle is FindTitled with the second rule of rooms_find.go: a title does not let a room take the
+// place of a private room that had the title's name.
+func (e *Engine) findByTitle(title string) (ID, error) {
+	id, err := FindTitled(e.store, title)
 	if err != nil {
-		return id, err
+		return ID{}, err
 	}
-	r, err := e.store.Room(id)
-	if err == nil && !strings.EqualFold(r.Title, title) {
-		err = ErrNotFound
+	name := NameFor(title)
+	if name == neutralName { // it says nothing about the title
+		return id, nil
 	}
-	return id, err
+	n, err := e.namesakes(e.store, name)
+	if err != nil {
+		return ID{}, err
+	}
+	n.present = nil // their titles differ
+	return e.inheriting(n, id, n.rivalsOf(id))
 }

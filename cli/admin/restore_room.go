@@ -190,6 +190,9 @@ func roomOfBackup(s *storage.Store, typed string) (id engine.ID, name string, er
 		default: // a name with a suffix
 			id, err = s.RoomNamed(name)
 		}
+		if errors.Is(err, engine.ErrNotFound) {
+			id, err = engine.FindTitled(s, strings.TrimPrefix(typed, "#"))
+		}
 	}
 	var r engine.Room
 	if err == nil {

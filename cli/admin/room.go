@@ -12,7 +12,7 @@ import (
 
 func roomCommand() *cli.Command {
 	return group("room", "rooms, private and direct ones too", "room list",
-		roomAddCommand(), declared("list"), roomShowCommand(), declared("members"), roomRoleCommand(),
+		roomAddCommand(), declared("list"), roomShowCommand(), declared("members"), roomRoleCommand(), roomRenameCommand(),
 		archiving("archive", "make a room read-only", true, "is archived"),
 		archiving("unarchive", "allow writing in an archived room again", false, "is no longer archived"),
 		roomDefaultCommand(), declared("hold"), declared("release"), roomDeleteCommand())

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"io"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -21,6 +22,35 @@ func roomRoleCommand() *cli.Command {
 			return e.change("DELETE", member, nil, "%s is not in %s", user, room)
 		}
 		return e.change("PUT", member, map[string]string{"role": role}, "%s is %s of %s", user, role, room)
+	})
+}
+
+func roomRenameCommand() *cli.Command {
+	return newCommand(&cli.Command{
+		Name: "rename", Usage: "change a room's title or name", ArgsUsage: "ROOM NEW",
+		Description: "If NEW has only a-z, 0-9, - _ and ., it becomes the room's name, and people see that instead of a title. Any other text becomes its title. " +
+			"A name that was derived from the old title then follows, and a chosen one stays. Programs that use the old name no longer find the room.\n\n" +
+			"Examples:\n   klatch admin room rename lobby \"Front Hall\"\n   klatch admin room rename lobby hall\n   klatch admin room rename lobby \"Front Hall\" --name hall",
+		Flags: []cli.Flag{&cli.StringFlag{Name: "name", Usage: "also set the `NAME` for links and commands; NEW is then the title"}},
+	}, renameRoom)
+}
+
+func renameRoom(e *adminCommand) error {
+	text := strings.TrimSpace(e.Args().Get(1))
+	if text == "" {
+		return terminal.UsageErrorf(e.Context, "NEW is empty: give a title or a name")
+	}
+	change := map[string]string{"title": text}
+	if e.IsSet("name") {
+		change["name"] = e.String("name")
+	} else if !strings.ContainsFunc(text, notInNames) {
+		change["name"] = text
+	}
+	return show(e, "PATCH", resource("room", e.Args().First()), change, func(_ io.Writer, r *adminRoom) error {
+		if r.Title == "" {
+			return e.printf("the room's name is %s", r.Name)
+		}
+		return e.printf("the room's title is %s, and its name is %s", r.Title, r.Name)
 	})
 }
 

@@ -115,7 +115,7 @@ func resolve(c *feature.Call, op *feature.Operation, rt *route, name string) (er
 	switch ref := c.Path[name]; {
 	case name == "room" && c.Admin: // administrators can mean any room, also one that they are not in
 		if c.Room, err = c.Engine.FindRoom(ref); errors.Is(err, engine.ErrNotFound) {
-			err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such room: name it by its id, its name, or key: and its key"}
+			err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such room: name it by its id, its name, its title, or key: and its key"}
 		}
 	case name == "room":
 		c.Room, err = c.Engine.FindRoomOf(c.Who, ref)

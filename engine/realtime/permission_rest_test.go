@@ -43,6 +43,7 @@ var restBodies = map[string]string{
 	"POST /api/v1/rooms/direct":                                      `{"users":["author"]}`,
 	"PATCH /api/v1/rooms/{room}":                                     `{"topic":"new"}`,
 	"PATCH /api/v1/rooms/{room} to open it":                          `{"private":false}`,
+	"PATCH /api/v1/rooms/{room} to archive it":                       `{"archived":true}`,
 	"PUT /api/v1/rooms/{room}/members/{user}":                        `{"role":"member"}`,
 	"PUT /api/v1/rooms/{room}/members/{user} to promote":             `{"role":"moderator"}`,
 	"POST /api/v1/rooms/{room}/messages":                             `{"body":"hi"}`,

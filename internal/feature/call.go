@@ -71,9 +71,6 @@ func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
 	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, engine.ErrNotFound) {
 		id, err = c.Engine.FindRoom(name) // as people write it in a chat
 	}
-	if errors.Is(err, engine.ErrNotFound) {
-		id, err = c.Engine.RoomTitled(strings.TrimPrefix(ref, "#"))
-	}
 	if err == nil {
 		err = c.Engine.Administers(c.Who)
 	}

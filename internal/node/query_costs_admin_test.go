@@ -19,6 +19,7 @@ func (w *costWorld) adminGets() []costRow {
 		get("adminGetProviderLink", "", "/users/ann/provider"),
 		get("adminListProviderMoves", "", "/provider/moves"),
 		get("adminListRooms", "limit 50", "/rooms?limit=50"),
+		get("adminListRooms", "of a member, limit 50", "/rooms?limit=50&member=ann"),
 		get("adminGetRoom", "", "/rooms/room-00000"),
 		get("adminListMembers", "limit 50", "/rooms/"+w.hall.String()+"/members?limit=50"),
 		get("adminListPresence", "", "/presence?user=ann&user=sub:7"),

@@ -1,9 +1,11 @@
 package roomadmin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -15,8 +17,8 @@ import (
 // Feature declares the operations on any room.
 var Feature = feature.Feature{Name: "room", Operations: []feature.Operation{
 	{ID: "adminListRooms", Access: feature.AdminRead, Summary: "All rooms, direct ones too, in order of id",
-		Method: "GET", Path: "/admin/rooms", Paged: true, Params: filters, Handler: feature.Handle(listRooms),
-		Command: "list", Usage: "list all rooms"},
+		Method: "GET", Path: "/admin/rooms", Paged: true, Names: true, Params: filters, Handler: feature.Handle(listRooms),
+		Command: "list", Usage: "list all rooms, or those of a member"},
 	{ID: "adminAddRoom", Access: feature.Admin, Summary: "Create a room. If its key has a room, the response is that room",
 		Method: "POST", Path: "/admin/rooms", Creates: true, Names: true, Errors: feature.Conflict, Handler: feature.Handle(addRoom)},
 	{ID: "adminOpenDirectRoom", Access: feature.Admin, Summary: "Get the direct room of two users, and create it if there is none; they need no accounts yet",
@@ -48,6 +50,9 @@ var filters = []feature.Parameter{
 	{Name: "kind", Key: "room_kind", Schema: "type=string,enum=named|direct|ownerless",
 		Description: "Only rooms of this kind; ownerless ones need an owner, and have none who can act. A page may then be short or empty although next is set",
 		Flag:        "kind", Usage: "list only those of a KIND: named, direct or ownerless"},
+	{Name: "member", Key: "room_member", Schema: "Ref",
+		Description: "Only the rooms that this user is in, by id or username. A page may then be short or empty although next is set",
+		Flag:        "member", Usage: "list only the rooms that a USER is in"},
 }
 
 // adminRoomList is a page of rooms, as administrators see them.
@@ -55,8 +60,17 @@ type adminRoomList feature.List[AdminRoom]
 
 func listRooms(_ context.Context, c *feature.Call, _ feature.None) (adminRoomList, error) {
 	f := feature.ListFilter{Search: c.Query.Get("search"), Kind: c.Query.Get("kind")}
+	if !c.Query.Has("member") {
+		return feature.Page(c, func(after engine.ID, n int) ([]AdminRoom, engine.ID, error) {
+			return FilterRooms(c.Engine, c.Who, f, after, n)
+		})
+	}
+	member, err := c.Engine.FindUser(strings.TrimPrefix(c.Query.Get("member"), "@"))
+	if err != nil {
+		return adminRoomList{}, feature.Unknown("member", "user", err)
+	}
 	return feature.Page(c, func(after engine.ID, n int) ([]AdminRoom, engine.ID, error) {
-		return FilterRooms(c.Engine, c.Who, f, after, n)
+		return RoomsOfMember(c.Engine, c.Who, member.ID, f, after, n)
 	})
 }
 
@@ -64,7 +78,7 @@ func listRooms(_ context.Context, c *feature.Call, _ feature.None) (adminRoomLis
 func (l *adminRoomList) Rows() [][]string {
 	return feature.Rows("ID,NAME,KIND,MEMBERS,CREATED,LAST MESSAGE,TOPIC,TITLE", l.Items, func(room AdminRoom) []string {
 		r := RoomText{room}
-		return []string{r.ID.String(), r.Name, r.Kind(), fmt.Sprint(r.Members), feature.TimeText(r.CreatedAt), r.lastAt(), r.Topic, r.Title}
+		return []string{r.ID.String(), cmp.Or(r.Name, r.people()), r.Kind(), fmt.Sprint(r.Members), feature.TimeText(r.CreatedAt), r.lastAt(), r.Topic, r.Title}
 	})
 }
 
@@ -89,6 +103,14 @@ func (r *RoomText) Kind() string {
 	return kind
 }
 
+// people returns the participants of a direct room as one word, such as @ada,@grace.
+func (r *RoomText) people() string {
+	if len(r.People) == 0 {
+		return ""
+	}
+	return "@" + strings.Join(r.People, ",@")
+}
+
 func (r *RoomText) lastAt() string {
 	if r.Last == nil {
 		return "-"
@@ -100,6 +122,9 @@ func (r *RoomText) lastAt() string {
 func (r *RoomText) Fields(string) []string {
 	fields := []string{"id", r.ID.String(), "name", r.Name, "title", r.Title, "kind", r.Kind(), "topic", r.Topic,
 		"members", fmt.Sprint(r.Members), "created", feature.TimeText(r.CreatedAt), "last message", r.lastAt()}
+	if r.Direct {
+		fields = append(fields, "people", r.people())
+	}
 	if r.Key != "" {
 		fields = append(fields, "key", r.Key)
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
-	"github.com/klatch-chat/klatch/internal/text/nameindex"
 )
 
 // AdminRoom is a room as administrators see it.
@@ -17,6 +16,8 @@ type AdminRoom struct {
 	Key       string       `json:"key,omitempty"` // the backend's own identifier
 	CreatedAt engine.Time  `json:"created_at"`
 	Last      *engine.Last `json:"last"` // the newest message; nil in an empty room
+	// People are the usernames of a direct room's participants, including those who have left it.
+	People []string `json:"people,omitempty" schema:"ShownName"`
 }
 
 // List lists all rooms in order of ID, starting after a given one. next is the ID to
@@ -55,6 +56,12 @@ func load(e *engine.Engine, room engine.ID) (AdminRoom, error) {
 	if a.Key, err = e.KeyOf(room); err != nil {
 		return AdminRoom{}, err
 	}
+	if r.Direct {
+		a.People, err = peopleOf(e, room)
+		if err != nil {
+			return AdminRoom{}, err
+		}
+	}
 	last, err := e.Store().Last(room)
 	if err == nil && !last.IsZero() {
 		a.Last = &engine.Last{ID: last, At: last.Time()}
@@ -68,11 +75,7 @@ func ArchiveRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, ro
 		return engine.Receipt{}, err
 	}
 	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
-		r, err := b.Tx.Room(room)
-		if err != nil || r.Archived == archived {
-			return err
-		}
-		return b.Append(&engine.Event{Kind: engine.KindRoomArchived, Room: room, User: who.User, Payload: &engine.RoomArchived{Archived: archived, By: who.User}})
+		return rooms.ArchiveAsAdmin(b, who.User, room, archived)
 	})
 }
 
@@ -197,51 +200,6 @@ func AdminUpdateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity
 		return engine.Receipt{}, err
 	}
 	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error { return rooms.ChangeRoom(e, b, who.User, r.Room, c) })
-}
-
-// maxExamined bounds the work for a page of ownerless rooms, in members. A room costs as much as roomCost of them.
-const maxExamined, roomCost = 25_000, 10
-
-// FilterRooms is AllRooms with a filter.
-func FilterRooms(e *engine.Engine, who *engine.Identity, f feature.ListFilter, after engine.ID, limit int) (items []AdminRoom, next engine.ID, err error) {
-	if f == (feature.ListFilter{}) {
-		return List(e, who, after, limit)
-	}
-	if err := engine.FirstError(e.Administers(who), engine.CheckText("search", f.Search, 0, engine.MaxSearch)); err != nil {
-		return nil, engine.ID{}, err
-	}
-	if f.Kind != "" && f.Kind != "named" && f.Kind != "direct" && f.Kind != "ownerless" {
-		return nil, engine.ID{}, engine.InvalidField("kind", "unknown", "kind must be named, direct or ownerless")
-	}
-	if f.Kind == "ownerless" && e.AppMode() {
-		return nil, engine.ID{}, nil
-	}
-	words, page := nameindex.WordsOf(f.Search), feature.ScannedPage{Limit: limit}
-	var failed error
-	examined := 0
-	err = e.Store().ScanRooms(after, func(r engine.Room) bool {
-		ofKind := f.Kind == "" || r.Direct == (f.Kind == "direct")
-		matches := ofKind && (len(words) == 0 || nameindex.HasWords(nameindex.Searchable(r.Title, r.Name), words))
-		if matches && f.Kind == "ownerless" {
-			whole, err := e.Store().Room(r.ID) // with its number of members
-			if matches = err == nil; matches {
-				matches, err = rooms.Ownerless(e, whole)
-			}
-			failed, examined = engine.IgnoreNotFound(err), examined+roomCost+whole.Members
-		}
-		if failed != nil || !page.Add(r.ID, matches) {
-			return false
-		}
-		if examined >= maxExamined {
-			page.Next = r.ID
-		}
-		return page.Next.IsZero()
-	})
-	if err = engine.FirstError(err, failed); err != nil {
-		return nil, engine.ID{}, err
-	}
-	items, err = loadAll(e, page.IDs)
-	return items, page.Next, err
 }
 
 func loadAll(e *engine.Engine, ids []engine.ID) ([]AdminRoom, error) {

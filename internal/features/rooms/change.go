@@ -105,7 +105,7 @@ func ChangeRoom(e *engine.Engine, b *engine.Batch, user engine.ID, r engine.Room
 	}
 	follows = follows && derived == accounts.WithoutSuffix(r.Name) && c.Name == nil && !e.AppMode()
 	name, none := r.Name, ""
-	if c.Title != nil && *c.Title == cmp.Or(r.Title, r.Name) {
+	if c.Title != nil && *c.Title == cmp.Or(r.Title, r.Name) && (c.Name == nil || r.Title == "") {
 		c.Title = nil
 	}
 	switch {

@@ -11,8 +11,8 @@ import (
 // These bound the rooms of one user, because Ready lists all of them in one frame (I6).
 // Direct rooms count separately, because others create them. Rooms in the token of
 // another backend have no bound: that backend decides which rooms its users are in, and
-// refusing one room would lock them out completely. Bots and archived rooms have none either:
-// only administrators make those.
+// refusing one room would lock them out completely. Bots, and rooms that administrators have
+// archived, have none either: only administrators make those.
 const (
 	maxRoomsPerUser  = 5000
 	maxDirectPerUser = 25_000
@@ -98,7 +98,7 @@ func admitRoom(e *engine.Engine, of roomsOf) error {
 	return nil
 }
 
-// countRooms counts a user's rooms that are not archived.
+// countRooms counts a user's rooms, except those that administrators have archived.
 func countRooms(e *engine.Engine, of roomsOf) (n int, err error) {
 	err = e.EachOpenRoomOf(context.Background(), of.User, func(m engine.Membership) error {
 		if r, err := e.Store().Room(m.Room); err == nil && r.Direct == of.Direct {
@@ -106,5 +106,12 @@ func countRooms(e *engine.Engine, of roomsOf) (n int, err error) {
 		}
 		return nil
 	})
-	return n, err
+	if err != nil || of.Direct {
+		return n, err
+	}
+	archived, err := countArchivedByOwners(e, of.User)
+	if err != nil {
+		return 0, err
+	}
+	return n + archived, nil
 }

@@ -15,8 +15,8 @@ import (
 )
 
 // A user who is in as many rooms as one may join is told so, and may still open direct
-// rooms, be spoken to, and sign in with a token that names one room more. Bots and archived rooms
-// do not count.
+// rooms, be spoken to, and sign in with a token that names one room more. Bots, and rooms that an
+// administrator has archived, do not count.
 func TestRoomsOfOneUser(t *testing.T) {
 	testenv.Bulk(t)
 	t.Parallel()
@@ -57,6 +57,14 @@ func TestRoomsOfOneUser(t *testing.T) {
 	}
 	ok(accounts.AddAccount(t.Context(), n.Engine, engine.TheOperator, accounts.NewAccount{Subject: "robot", Bot: true}))
 	ok(rooms.Join(t.Context(), n.Engine, n.Identify("robot"+claims), open))
+	for _, name := range []string{"room-0", "room-1"} { // an owner's archived rooms still count
+		room, err := n.FindRoom(name)
+		ok(err)
+		ok(roomadmin.AdminSetMember(t.Context(), n.Engine, engine.TheOperator, room, bob.User, engine.RoleOwner))
+		ok(rooms.Archive(t.Context(), n.Engine, bob, room, true))
+	}
+	_, _, err = rooms.CreateRoom(t.Context(), n.Engine, bob, rooms.NewRoom{Name: "one-more"})
+	enginetest.Refusal(t, err, engine.CodeForbidden)
 	for _, name := range []string{"room-0", "room-1"} {
 		room, err := n.FindRoom(name)
 		ok(err)

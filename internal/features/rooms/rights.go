@@ -53,6 +53,15 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 			return nil, 0, err
 		}
 	}
+	if slices.Contains(rights, "delete_room") {
+		archives, err := mayToggleArchived(e, who, r)
+		if err != nil {
+			return nil, 0, err
+		}
+		if archives {
+			rights = append(rights, "archive_room")
+		}
+	}
 	if !posts {
 		return rights, 0, nil
 	}

@@ -12,13 +12,13 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var recordTypes = lifecycle.List(addedRooms, purposes)
+var recordTypes = lifecycle.List(addedRooms, archivedByOwner, purposes)
 
 // Feature declares the operations on rooms and their members.
 var Feature = feature.Feature{Records: recordTypes, Operations: []feature.Operation{
 	{ID: "createRoom", Access: feature.RoomManage, Summary: "Create a room and become its owner",
 		Method: "POST", Path: "/rooms", Creates: true, Errors: feature.Conflict, Handler: feature.Handle(createRoom)},
-	{ID: "updateRoom", Access: feature.RoomManage, Summary: "Change a room's name, topic, data or privacy",
+	{ID: "updateRoom", Access: feature.RoomManage, Summary: "Change a room's name, topic, data or privacy; archive it, or bring it back",
 		Method: "PATCH", Path: "/rooms/{room}", Errors: feature.Conflict, Handler: feature.Handle(updateRoom)},
 	{ID: "deleteRoom", Access: feature.RoomManage, Summary: "Delete a room permanently",
 		Method: "DELETE", Path: "/rooms/{room}", Handler: feature.Handle(deleteRoom)},
@@ -69,13 +69,30 @@ type roomChange struct {
 	Title   *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
 	Topic   *string `json:"topic,omitempty" schema:"maxLength=1000"`
 	Private *bool   `json:"private,omitempty"`
+	// Archived makes the room read-only, or writable again. It needs the right archive_room, and must be the only field.
+	Archived *bool `json:"archived,omitempty"`
 
 	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
 }
 
 func updateRoom(ctx context.Context, c *feature.Call, in roomChange) (out engine.RoomView, err error) {
+	if in.Archived != nil {
+		return archiveRoom(ctx, c, in)
+	}
 	out, c.Receipt, err = UpdateRoom(ctx, c.Engine, c.Who, c.Room, engine.RoomChange{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
 	return out, err
+}
+
+func archiveRoom(ctx context.Context, c *feature.Call, in roomChange) (engine.RoomView, error) {
+	if in != (roomChange{Archived: in.Archived}) {
+		return engine.RoomView{}, feature.Invalid("archived", "malformed", "send archived in a request of its own: an archived room accepts no other change")
+	}
+	receipt, err := Archive(ctx, c.Engine, c.Who, c.Room, *in.Archived)
+	if err != nil {
+		return engine.RoomView{}, err
+	}
+	c.Receipt = receipt
+	return c.Engine.Room(c.Who, c.Room)
 }
 
 func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
