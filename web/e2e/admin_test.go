@@ -412,8 +412,9 @@ func administerWebhooks(ada *window, a *caller, room string) {
 	ada.Click("Save")
 	ada.rowSays(receiver.URL+"/other", "#Coffee Corner")
 	ada.manage(receiver.URL+"/other", "Edit")
-	ada.Until("see its room", `document.querySelector("[name=rooms]").value === "Coffee Corner"`)
-	ada.Eval(`document.querySelector("[name=rooms]").value = ""; document.querySelector("[name=url]").value += "/new"`)
+	ada.Until("see its room", `document.querySelector("[data-testid=chosen-rooms]").textContent === "#Coffee Corner"`)
+	ada.Click("Remove #Coffee Corner")
+	ada.Eval(`document.querySelector("[name=url]").value += "/new"`)
 	ada.Click("Save")
 	ada.Until("send all rooms to the new URL", `!%s.textContent.includes("#")`, listRow(receiver.URL+"/other/new"))
 	var hooks struct {

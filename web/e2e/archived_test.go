@@ -60,3 +60,30 @@ func TestArchivedRoomsLoadWhenNeeded(t *testing.T) {
 	w.Run(chromedp.KeyEvent("att"))
 	w.Until("find it", `document.querySelector("dialog[open]").textContent.includes("attic-2")`)
 }
+
+func TestOwnerArchivesRoom(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	admin := n.setUp(t)
+	owner := n.register(t, "bob", "Bob Kahn")
+	room := openCafe(owner)
+	bob := owner.open("bob", "/#/room/"+room)
+	archive := func() {
+		bob.roomSettingsPage("Advanced")
+		bob.Until("be offered to archive it", `document.querySelector("dialog[open]").textContent.includes("no one can post")`)
+		bob.shootIfAsked("archive-room")
+		bob.Click("Archive room")
+		bob.reads("read-only", "archived")
+	}
+	archive()
+	bob.roomSettingsPage("Advanced")
+	bob.Click("Unarchive room")
+	bob.Until("write again", `document.querySelector("[data-testid=composer]") && !document.querySelector("dialog[open]")`)
+
+	// An administrator keeps it closed.
+	archive()
+	admin.call("PATCH", "/admin/rooms/"+room, map[string]any{"archived": true}, nil)
+	bob.reloadPage()
+	bob.roomSettingsPage("Advanced")
+	bob.Until("learn who can bring it back", `document.querySelector("dialog[open]").textContent.includes("An administrator archived this room")`)
+}

@@ -845,6 +845,14 @@ export const words: Words = {
   openText: (messages) => `سيتمكن الجميع من قراءة كل ما كُتب فيها منذ البداية. عدد الرسائل: ${messages}.`,
   makePublic: "جعلها عامة",
   deleteRoom: "حذف الغرفة",
+  archiving: {
+    title: "أرشفة الغرفة",
+    text: "يستطيع الأعضاء قراءة الغرفة دون النشر فيها. يمكنك إلغاء الأرشفة لاحقًا.",
+    undo: "إلغاء أرشفة الغرفة",
+    undoText: "تعود الغرفة إلى قوائم أعضائها، ويمكنهم النشر فيها من جديد.",
+    byAdmin: "أرشف أحد المسؤولين هذه الغرفة. اطلب من مسؤول إلغاء أرشفتها.",
+    isDefault: "تنضم الحسابات الجديدة إلى هذه الغرفة، لذا لا يؤرشفها إلا مسؤول.",
+  },
   deleteRoomText: "ستُحذف الغرفة وكل رسائلها لدى الجميع. لا يمكن التراجع عن ذلك.",
 
   retention: "مدة الاحتفاظ",
@@ -909,6 +917,8 @@ export const words: Words = {
     "internal error; the log has the details": "حدث خطأ في الخادم.",
     "your role does not allow this": "دورك لا يسمح بذلك.",
     "the room is archived": "المحادثة مؤرشفة.",
+    "an administrator has archived this room: ask one to bring it back": "أرشف أحد المسؤولين هذه الغرفة. اطلب من مسؤول إلغاء أرشفتها.",
+    "new accounts join this room: only an administrator can archive it": "تنضم الحسابات الجديدة إلى هذه الغرفة، لذا لا يؤرشفها إلا مسؤول.",
     "you are not a member of this room: join it first": "انضم إلى هذه المحادثة أولًا.",
     "you are banned from this room": "أنت محظور من هذه المحادثة.",
     "this is an announcement room: only its moderators may post": "الكتابة هنا للمشرفين فقط.",

@@ -839,6 +839,14 @@ export const words: Words = {
   openText: (messages) => `Alle können dann den gesamten Verlauf lesen. Nachrichten: ${messages}.`,
   makePublic: "Öffentlich machen",
   deleteRoom: "Raum löschen",
+  archiving: {
+    title: "Raum archivieren",
+    text: "Mitglieder können den Raum weiter lesen, aber niemand kann schreiben. Du kannst ihn später wiederherstellen.",
+    undo: "Raum wiederherstellen",
+    undoText: "Der Raum erscheint wieder in den Listen seiner Mitglieder, und sie können wieder schreiben.",
+    byAdmin: "Ein Administrator hat diesen Raum archiviert. Bitte einen, ihn wiederherzustellen.",
+    isDefault: "Neue Konten treten diesem Raum bei. Deshalb kann ihn nur ein Administrator archivieren.",
+  },
   deleteRoomText: "Der Raum und alle seine Nachrichten werden für alle gelöscht. Das lässt sich nicht rückgängig machen.",
 
   retention: "Aufbewahrung",
@@ -903,6 +911,8 @@ export const words: Words = {
     "internal error; the log has the details": "Auf dem Server ist ein Fehler aufgetreten.",
     "your role does not allow this": "Deine Rolle erlaubt das nicht.",
     "the room is archived": "Die Unterhaltung ist archiviert.",
+    "an administrator has archived this room: ask one to bring it back": "Ein Administrator hat diesen Raum archiviert. Bitte einen, ihn wiederherzustellen.",
+    "new accounts join this room: only an administrator can archive it": "Neue Konten treten diesem Raum bei. Deshalb kann ihn nur ein Administrator archivieren.",
     "you are not a member of this room: join it first": "Du bist hier kein Mitglied. Tritt zuerst bei.",
     "you are banned from this room": "Du bist hier gesperrt.",
     "this is an announcement room: only its moderators may post": "Hier dürfen nur Moderatoren schreiben.",

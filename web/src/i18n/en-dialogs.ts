@@ -421,6 +421,14 @@ export const enDialogs = {
   openText: (messages: string) => `Everyone will be able to read its entire history. Messages: ${messages}.`,
   makePublic: "Make public",
   deleteRoom: "Delete room",
+  archiving: {
+    title: "Archive room",
+    text: "Members can still read the room, but no one can post. You can unarchive it later.",
+    undo: "Unarchive room",
+    undoText: "The room returns to its members’ lists, and they can post again.",
+    byAdmin: "An administrator archived this room. Ask one to unarchive it.",
+    isDefault: "New accounts join this room, so only an administrator can archive it.",
+  },
 
   keptForever: "Messages are kept until someone deletes them.",
   retentionOff: "To set a limit, ask an administrator to turn on retention.",

@@ -839,6 +839,14 @@ export const words: Words = {
   openText: (messages) => `Todo el mundo podrá leer el historial completo. Mensajes: ${messages}.`,
   makePublic: "Hacer pública",
   deleteRoom: "Eliminar sala",
+  archiving: {
+    title: "Archivar sala",
+    text: "Los miembros podrán leer la sala, pero nadie podrá publicar. Puedes desarchivarla más tarde.",
+    undo: "Desarchivar sala",
+    undoText: "La sala vuelve a las listas de sus miembros, que podrán publicar de nuevo.",
+    byAdmin: "Un administrador archivó esta sala. Pide a uno que la desarchive.",
+    isDefault: "Las cuentas nuevas se unen a esta sala, así que solo un administrador puede archivarla.",
+  },
   deleteRoomText: "La sala y todos sus mensajes se eliminarán para todos. Esta acción no se puede deshacer.",
 
   retention: "Retención",
@@ -903,6 +911,8 @@ export const words: Words = {
     "internal error; the log has the details": "Se produjo un error en el servidor.",
     "your role does not allow this": "Tu rol no lo permite.",
     "the room is archived": "La conversación está archivada.",
+    "an administrator has archived this room: ask one to bring it back": "Un administrador archivó esta sala. Pide a uno que la desarchive.",
+    "new accounts join this room: only an administrator can archive it": "Las cuentas nuevas se unen a esta sala, así que solo un administrador puede archivarla.",
     "you are not a member of this room: join it first": "Primero únete a esta conversación.",
     "you are banned from this room": "Tienes vetado el acceso a esta conversación.",
     "this is an announcement room: only its moderators may post": "Solo los moderadores pueden escribir aquí.",

@@ -839,6 +839,14 @@ export const words: Words = {
   openText: (messages) => `Tout le monde pourra lire l’historique complet. Messages : ${messages}.`,
   makePublic: "Rendre public",
   deleteRoom: "Supprimer le salon",
+  archiving: {
+    title: "Archiver le salon",
+    text: "Les membres pourront lire le salon, mais plus y publier. Vous pourrez le désarchiver.",
+    undo: "Désarchiver le salon",
+    undoText: "Le salon revient dans la liste de ses membres, qui peuvent de nouveau y publier.",
+    byAdmin: "Un administrateur a archivé ce salon. Demandez à un administrateur de le désarchiver.",
+    isDefault: "Les nouveaux comptes rejoignent ce salon. Seul un administrateur peut donc l’archiver.",
+  },
   deleteRoomText: "Le salon et tous ses messages seront supprimés pour tout le monde. Cette action est irréversible.",
 
   retention: "Conservation",
@@ -903,6 +911,8 @@ export const words: Words = {
     "internal error; the log has the details": "Une erreur s’est produite sur le serveur.",
     "your role does not allow this": "Votre rôle ne le permet pas.",
     "the room is archived": "La conversation est archivée.",
+    "an administrator has archived this room: ask one to bring it back": "Un administrateur a archivé ce salon. Demandez à un administrateur de le désarchiver.",
+    "new accounts join this room: only an administrator can archive it": "Les nouveaux comptes rejoignent ce salon. Seul un administrateur peut donc l’archiver.",
     "you are not a member of this room: join it first": "Rejoignez d’abord cette conversation.",
     "you are banned from this room": "Cette conversation vous est interdite.",
     "this is an announcement room: only its moderators may post": "Seuls les modérateurs peuvent écrire ici.",

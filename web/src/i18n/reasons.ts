@@ -13,6 +13,8 @@ export type Reason =
   | "internal error; the log has the details"
   | "your role does not allow this"
   | "the room is archived"
+  | "an administrator has archived this room: ask one to bring it back"
+  | "new accounts join this room: only an administrator can archive it"
   | "you are not a member of this room: join it first"
   | "you are banned from this room"
   | "this is an announcement room: only its moderators may post"

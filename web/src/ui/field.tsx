@@ -22,10 +22,18 @@ export interface Field {
   half?: boolean;
   /** Makes the field a select, or a row of its type: radio buttons or checkboxes. */
   options?: readonly Option[];
-  /** Values that a text field offers. */
-  suggestions?: readonly string[];
+  /** Draws a control that keeps its own state. The value has a line for each of its inputs that has the field's name. */
+  control?: (props: ControlProps) => ComponentChildren;
   /** Controls that help to fill it in, on its line. */
   beside?: ComponentChildren;
+}
+
+/** The attributes of a control's first input. */
+export interface ControlProps {
+  id: string;
+  name: string;
+  "aria-invalid": true | undefined;
+  "aria-describedby": string;
 }
 
 const isRow = (f: Field): boolean => Boolean(f.options && f.type);
@@ -34,12 +42,14 @@ export const controlsOf = (form: Element, name: string): HTMLInputElement[] => [
 
 export function readField(form: Element, f: Field): string {
   const controls = controlsOf(form, f.name);
+  if (f.control) return controls.map((c) => (c.type === "hidden" ? c.value : c.value.trim())).join("\n");
   if (isRow(f)) return controls.flatMap((c) => (c.checked ? c.value : [])).join();
   return f.type === "checkbox" ? String(controls[0]!.checked) : controls[0]!.value;
 }
 
 /** Shows a field's stored value. */
 export function resetField(form: Element, f: Field): void {
+  if (f.control) return;
   const { value = "", options } = f;
   for (const control of controlsOf(form, f.name)) {
     if (isRow(f)) control.checked = value.split(",").includes(control.value);
@@ -55,12 +65,14 @@ export function FieldView({ field: f, error }: { field: Field; error: string }) 
   const id = useMemo(() => `field-${++fieldCount}`, []); // useId would repeat in a prompt, which is a second root
   const check = f.type === "checkbox" && !f.options;
   const label = <label for={id}>{f.label}</label>;
-  const shared = { name: f.name, disabled: f.disabled, "aria-invalid": error ? true : undefined, "aria-describedby": `${id}-error ${id}-hint` };
+  const shared = { name: f.name, disabled: f.disabled, "aria-invalid": error ? (true as const) : undefined, "aria-describedby": `${id}-error ${id}-hint` };
   const input = { ...shared, type: (f.type ?? "text") as "text" };
   return (
     <div class={check ? "field check" : f.half ? "field half" : f.beside ? "field helped" : "field"}>
       {!check && !isRow(f) && label}
-      {isRow(f) ? (
+      {f.control ? (
+        f.control({ ...shared, id })
+      ) : isRow(f) ? (
         <fieldset class="segments">
           <legend>{f.label}</legend>
           <div>
@@ -90,10 +102,8 @@ export function FieldView({ field: f, error }: { field: Field; error: string }) 
           autocapitalize="none"
           spellcheck={false}
           dir={check ? undefined : "auto"}
-          list={f.suggestions && `${id}-list`}
         />
       )}
-      {f.suggestions && <datalist id={`${id}-list`}>{f.suggestions.map((s) => <option key={s} value={s} />)}</datalist>}
       {f.beside}
       {check && label}
       <span class="hint" id={`${id}-hint`}>

@@ -73,6 +73,7 @@ const examples: Examples = {
   saved_changed: "one user",
   seen_changed: "one user",
   thread_changed: "one user",
+  trusted: "one user",
   activity_changed: [{ room: hall, id: root }, { room: hall, id: unloaded, crowd: true }],
   call_changed: [hall, other].flatMap((room) => [{ room, count: 40, id: fresh, by: "UNKNOWN", users: [{ ...bob, id: "NEW" }] }, { room, count: 0 }]),
   categories_changed: [{}],

@@ -229,6 +229,8 @@ export interface AdminRoom {
   default?: boolean;
   /** The backend's own identifier */
   key?: string;
+  /** The usernames of a direct room's participants, including those who have left it */
+  people?: string[];
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
@@ -255,7 +257,7 @@ export interface AdminRoomList {
   next: string | null;
 }
 
-/** Names rooms that the caller moderates; others are ignored. An administrator is subscribed to all rooms. App mode has no alerts */
+/** Names rooms that the caller moderates; others are ignored. An administrator or moderator of the server is subscribed to all rooms. App mode has no alerts */
 export interface AlertSubscription {
   rooms?: string[];
 }
@@ -338,7 +340,7 @@ export interface BackupStats {
 export interface Ban {
   reason: string;
   created_at: string;
-  /** The administrator who created it; absent if the operator did */
+  /** The administrator or moderator who created it; absent if the operator did */
   by?: string;
   /** An address with a prefix length: 203.0.113.0/24, 2001:db8::/32 */
   network?: string;
@@ -1997,7 +1999,7 @@ export interface NewRoom {
 /** A ban from a room. A second ban of a user replaces its reason */
 export interface NewRoomBan {
   user: string;
-  /** Also deletes all the user's messages and reactions in the room, a large number of them in the background */
+  /** Also deletes all the user's messages and reactions in the room, a large number of them in the background. A moderator of the server who has no role in the room may do that only to a newcomer */
   delete_messages?: boolean;
   reason?: string;
 }
@@ -2763,12 +2765,12 @@ export interface Registration {
 export interface Report {
   by: string;
   at: string;
-  /** The first 300 bytes of the message at that time, if they have changed or were deleted since; for 30 days */
+  /** The first 300 bytes of the message at that time, if its author has changed or deleted them since; for 30 days */
   body?: string;
   reason?: string;
 }
 
-/** All messages with open reports that the caller may handle: administrators all, and moderators those of their rooms */
+/** All messages with open reports that the caller may handle: the staff of the server those of all rooms, and the moderators of rooms those of theirs. Only administrators get those of their own messages */
 export interface ReportList {
   items: ReportedMessage[];
   /** The authors and the reporters */
@@ -2782,12 +2784,14 @@ export interface ReportedMessage {
   message: Message;
   room: ReportedRoom;
   reports: Report[];
+  /** Set for the staff of the server if the author is one, so that moderators may ban and delete them */
+  newcomer?: boolean;
 }
 
 /** The room of a reported message */
 export interface ReportedRoom {
   id: string;
-  /** Empty for direct and deleted rooms */
+  /** Empty for direct and deleted rooms, and for a moderator of the server in a private room that they are not in */
   name: string;
   private: boolean;
   direct: boolean;
@@ -2857,7 +2861,7 @@ export interface RetentionRoom {
 }
 
 /** Something that a user may do; see docs/reference/permissions.md. Later versions may add some */
-export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_public" | "add_members" | "set_roles" | "remove_members" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "administer";
+export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_private" | "make_public" | "add_members" | "set_roles" | "remove_members" | "archive_room" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "moderate" | "administer";
 
 /** What the server would let the caller do */
 export interface Rights {
@@ -2872,7 +2876,7 @@ export interface Rights {
   external_session?: boolean;
   /** Set outside of rooms for anybody who lacks a second factor that the server requires of them */
   factor_due?: boolean;
-  /** Set outside of rooms for an administrator who counts as a member until they add a required second factor */
+  /** Set outside of rooms for an administrator or moderator who counts as a member until they add a required second factor */
   factor_missing?: boolean;
   /** Set if the room lets members add people, pin and set the topic */
   members_manage?: boolean;
@@ -2958,6 +2962,8 @@ export interface RoomCategory {
 
 /** A change of a room. Absent fields stay as they are */
 export interface RoomChange {
+  /** Makes the room read-only, or writable again. It needs the right archive_room, and must be the only field */
+  archived?: boolean;
   /** An app's own: any JSON value of at most 4 KiB; null removes it */
   data?: unknown;
   name?: string;

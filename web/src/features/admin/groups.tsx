@@ -10,7 +10,8 @@ import { ask, change, confirmed, edit, get, show } from "./actions.tsx";
 import { Tile } from "./glyph.tsx";
 import { Button, Heading, List, type Row } from "./list.tsx";
 import { addTo, userRow } from "./members.tsx";
-import { roomChoices, roomLabel, typedRoom } from "./room-names.ts";
+import { roomLabel } from "./room-names.ts";
+import { pickedRooms, roomField } from "./room-picker.tsx";
 
 const load = () => get<AdminGroupList>("/admin/groups");
 
@@ -73,13 +74,15 @@ function showRooms(chat: Chat, { id, name }: AdminGroup): void {
     return { key: r.id, sign: <Tile name="rooms" />, title, details: [], buttons: [confirmed(words.detachRoom, title, words.deleteGroupText, () => change("DELETE", path(r.id)))] };
   };
   const attach = (): void => {
-    const choices = roomChoices(chat);
     ask({
       title: `@${name}`,
       text: words.attachRoomText,
-      fields: [{ name: "room", label: words.room, suggestions: [...choices.keys()], required: true }],
+      fields: [roomField(chat, { name: "room", label: words.room, required: true })],
       submit: common.add,
-      then: (v) => change("PUT", path(typedRoom(choices, v["room"]!))),
+      then: async (v) => {
+        const [room] = await pickedRooms(chat, "room", v["room"]);
+        await change("PUT", path(room!));
+      },
     });
   };
   show(`${words.groupRooms} · ${isolated(`@${name}`)}`, [<Button label={words.attachRoom} run={attach} />, <List load={rooms} row={row} empty={words.noGroupRooms} />]);

@@ -13,7 +13,7 @@ import { mailReport, mailText } from "./email.ts";
 import { day, durations, number } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
-import { roomChoices, typedRoom } from "./room-names.ts";
+import { pickedRooms, roomField } from "./room-picker.tsx";
 
 /** The server refuses an invitation while its creator cannot act as an administrator: it is then `inactive`. */
 type Listed = Invitation & { creator: string; inactive: boolean };
@@ -69,9 +69,9 @@ export async function createInvitation(wanted: NewInvitation): Promise<{ link: s
   return { link: inviteLink(code ?? invite), until: words.expires(briefTime(expires_at)), mail: invitation.mail };
 }
 
-export const invite = (chat: Chat): Action => ({ label: words.invite, run: () => askInvitation(roomChoices(chat)) });
+export const invite = (chat: Chat): Action => ({ label: words.invite, run: () => askInvitation(chat) });
 
-function askInvitation(rooms: Map<string, string>): void {
+function askInvitation(chat: Chat): void {
   ask({
     title: words.invite,
     fields: [
@@ -79,12 +79,12 @@ function askInvitation(rooms: Map<string, string>): void {
       ...(community.value.email ? [{ name: "email", label: words.sendTo, type: "email" as const }] : []),
       { name: "uses", label: words.uses, options: [1, 5, 25, 100, 1000].map((n) => [String(n), number(n)]) },
       { name: "expires_in_s", label: words.expiresAfter, value: String(7 * day), options: durations(3600, day, 7 * day, 30 * day) },
-      { name: "guest_rooms", label: words.guestRooms, hint: words.guestRoomsHint, suggestions: [...rooms.keys()] },
+      roomField(chat, { name: "guest_rooms", label: words.guestRooms, hint: words.guestRoomsHint, several: true }),
       { name: "admin", label: words.inviteAdmin, type: "checkbox", hint: words.inviteAdminHint },
     ],
     submit: words.createLink,
     then: async (v) => {
-      const guest = v["guest_rooms"]!.trim() ? { guest_rooms: v["guest_rooms"]!.split(/[,،]/).map((text) => typedRoom(rooms, text)).filter(Boolean) } : {};
+      const guest = v["guest_rooms"]!.trim() ? { guest_rooms: await pickedRooms(chat, "guest_rooms", v["guest_rooms"]) } : {};
       const email = v["email"];
       const { link, until, mail } = await createInvitation({ ...(email && { email, language: common.lang }), note: v["note"]!, uses: Number(v["uses"]), expires_in_s: Number(v["expires_in_s"]), admin: v["admin"] === "true", ...guest });
       reveal(words.invite, words.invitationLink, link, email ? `${mailReport(email, mail)} ${until}` : until);

@@ -11,7 +11,8 @@ import { ask, change, confirmed, edit, get, reveal } from "./actions.tsx";
 import { number } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, type Row } from "./list.tsx";
-import { roomChoices, roomLabel, typedRoom } from "./room-names.ts";
+import { roomLabel } from "./room-names.ts";
+import { pickedRooms, roomField } from "./room-picker.tsx";
 
 const incoming = "/admin/incoming-webhooks";
 const outgoing = "/admin/outgoing-webhooks";
@@ -43,17 +44,17 @@ function incomingRow(chat: Chat, w: IncomingWebhook): Row {
 }
 
 function askIncoming(chat: Chat): void {
-  const rooms = roomChoices(chat);
   ask({
     title: words.newIncoming,
     fields: [
-      { name: "room", label: words.room, suggestions: [...rooms.keys()], required: true },
+      roomField(chat, { name: "room", label: words.room, required: true }),
       { name: "bot", label: words.postAs, hint: words.postAsHint, value: "webhook", required: true },
       { name: "label", label: words.note },
     ],
     submit: words.create,
     then: async (v) => {
-      const { path } = await change<CreatedIncomingWebhook>("POST", incoming, { ...v, room: typedRoom(rooms, v["room"]!) });
+      const [room] = await pickedRooms(chat, "room", v["room"]);
+      const { path } = await change<CreatedIncomingWebhook>("POST", incoming, { ...v, room });
       reveal(words.newIncoming, words.url, location.origin + base + path.slice(1), words.incomingHint);
     },
   });
@@ -96,11 +97,10 @@ const showSecret = (w: OutgoingWebhook): void => reveal(w.url, words.secret, w.s
 const groupOf = (event: string): string => event.split(".")[0]!;
 
 /** The fields of an outgoing webhook: of a new one, or with the values of `w`. */
-function outgoingFields(choices: Map<string, string>, w?: OutgoingWebhook): Field[] {
-  const rooms = w?.rooms?.map((r) => [...choices].find(([, id]) => id === r.id)?.[0] ?? (r.name || r.id));
+function outgoingFields(chat: Chat, w?: OutgoingWebhook): Field[] {
   return [
     { name: "url", label: words.url, value: w?.url ?? "", hint: w ? words.urlHint : "", required: true },
-    { name: "rooms", label: words.sections.rooms, value: rooms?.join(", ") ?? "", hint: words.roomsHint, suggestions: [...choices.keys()] },
+    roomField(chat, { name: "rooms", label: words.sections.rooms, hint: words.roomsHint, several: true, chosen: w?.rooms ?? [] }),
     ...groups.map((name) => ({ name, label: words.events[name], type: "checkbox" as const, value: String(!w || w.events.some((e) => groupOf(e) === name)) })),
   ];
 }
@@ -112,28 +112,26 @@ function chosenEvents(v: Values, before: string[] = []): string[] {
   return events;
 }
 
-function chosenRooms(choices: Map<string, string>, text = ""): string[] | undefined {
-  const rooms = text.split(/[,،]/).map((t) => typedRoom(choices, t)).filter(Boolean);
+async function chosenRooms(chat: Chat, v: Values): Promise<string[] | undefined> {
+  const rooms = await pickedRooms(chat, "rooms", v["rooms"]);
   return rooms.length > 0 ? rooms : undefined;
 }
 
 function askOutgoing(chat: Chat): void {
-  const choices = roomChoices(chat);
   ask({
     title: words.newOutgoing,
-    fields: outgoingFields(choices),
+    fields: outgoingFields(chat),
     submit: words.create,
-    then: async (v) => showSecret(await change("POST", outgoing, { url: v["url"]!.trim(), events: chosenEvents(v), rooms: chosenRooms(choices, v["rooms"]) })),
+    then: async (v) => showSecret(await change("POST", outgoing, { url: v["url"]!.trim(), events: chosenEvents(v), rooms: await chosenRooms(chat, v) })),
   });
 }
 
 function editOutgoing(chat: Chat, w: OutgoingWebhook): void {
-  const choices = roomChoices(chat);
   edit({
     title: words.editOutgoing,
-    fields: outgoingFields(choices, w),
+    fields: outgoingFields(chat, w),
     then: async (v) => {
-      const rooms = chosenRooms(choices, v["rooms"]);
+      const rooms = await chosenRooms(chat, v);
       // The request replaces the list of events, so it starts from the current one.
       const now = groups.some((name) => name in v) ? ((await get<OutgoingWebhookList>(outgoing)).items.find(({ id }) => id === w.id) ?? w) : undefined;
       await change("PATCH", `${outgoing}/${w.id}`, { url: v["url"]?.trim(), events: now && chosenEvents(v, now.events), rooms, all_rooms: "rooms" in v && !rooms ? true : undefined });

@@ -19,6 +19,7 @@ import { Section } from "../../ui/section.tsx";
 import { RoomRules } from "../moderation/room-moderation.tsx";
 import { RoomNotifications } from "../notifications/settings.tsx";
 import { RoomRetention } from "../retention/room-retention.tsx";
+import { ArchiveRoom } from "./archive-room.tsx";
 import { RoomMembers } from "./room-members.tsx";
 import { askToLeave, onlyCloses } from "./successor.tsx";
 
@@ -41,7 +42,7 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
         Boolean(r.role) && [words.notifications, <RoomNotifications chat={chat} room={r} />],
         !r.direct && [words.members, <RoomMembers chat={chat} room={r} />],
         can(id, "set_rules") && [words.roomPermissions, <RoomRules chat={chat} room={r} />],
-        [words.roomAdvanced, [<RoomRetention chat={chat} room={id} />, can(id, "delete_room") && <Delete chat={chat} room={r} />]],
+        [words.roomAdvanced, [<RoomRetention chat={chat} room={id} />, can(id, "delete_room") && [<ArchiveRoom chat={chat} room={r} />, <Delete chat={chat} room={r} />]]],
       ]}
       footer={can(id, "leave") && leave}
     />

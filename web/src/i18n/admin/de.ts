@@ -95,7 +95,7 @@ export const words: AdminWords = {
   guests: "Gäste",
   guestHint: "Gäste sehen nur ihre eigenen Räume und die Personen darin.",
   guestRooms: "Als Gast in diese Räume einladen",
-  guestRoomsHint: "Räume mit Kommas trennen. Gäste sehen keine anderen. Leer lassen, um Mitglieder einzuladen.",
+  guestRoomsHint: "Gäste sehen keine anderen. Leer lassen, um Mitglieder einzuladen.",
   roleHint: "Administratoren können alle Personen, Räume und Einstellungen verwalten.",
   moderatorHint: "Moderatoren betreuen alle öffentlichen Räume, bearbeiten Meldungen und sperren Personen.",
   demoteText: "Ohne die Administratorrolle funktionieren die Einladungen dieser Person nicht mehr.",
@@ -128,6 +128,10 @@ export const words: AdminWords = {
   downloadData: "Daten herunterladen",
 
   searchRooms: "Räume suchen",
+  roomPicker: {
+    several: "Mehrere Räume heißen so. Wähle einen aus der Liste.",
+    unknown: (text) => `Es gibt keinen Raum „${text}“. Wähle einen aus der Liste.`,
+  },
   everyRoom: "Alle Räume",
   ownerless: "Räume ohne Inhaber",
   noOwnerless: "Kein Raum braucht einen Inhaber.",
@@ -232,7 +236,7 @@ export const words: AdminWords = {
   postAsHint: "Der Benutzername eines Bots. Ein neuer Name erstellt einen Bot.",
   url: "URL",
   urlHint: "Passwort und Parameter der URL sind ausgeblendet. Gib sie erneut ein, wenn du die URL änderst.",
-  roomsHint: "Trenne Räume mit Kommas. Leer lassen für alle öffentlichen Räume.",
+  roomsHint: "Leer lassen für alle öffentlichen Räume.",
   incomingHint: "Funktioniert mit Diensten, die Slack-Webhooks unterstützen.",
   webhookStates: { room_archived: "Raum archiviert", bot_removed: "Bot aus dem Raum entfernt", bot_disabled: "Bot deaktiviert" },
   removeWebhookText: "Der Webhook funktioniert sofort nicht mehr. Das lässt sich nicht rückgängig machen.",

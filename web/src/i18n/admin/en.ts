@@ -93,7 +93,7 @@ export const en = {
   guests: "Guests",
   guestHint: "Guests see only the rooms that they are in, and the people there.",
   guestRooms: "Invite as guest to these rooms",
-  guestRoomsHint: "Separate rooms with commas. Guests see no others. Leave empty to invite members.",
+  guestRoomsHint: "Guests see no others. Leave empty to invite members.",
   roleHint: "Administrators can manage all people, rooms and settings.",
   moderatorHint: "Moderators look after all public rooms, handle reports and ban people.",
   demoteText: "If they stop being an administrator, the invitations they created stop working.",
@@ -126,6 +126,10 @@ export const en = {
   downloadData: "Download data",
 
   searchRooms: "Search rooms",
+  roomPicker: {
+    several: "Several rooms have this name. Choose one from the list.",
+    unknown: (text: string) => `There’s no room “${text}”. Choose one from the list.`,
+  },
   everyRoom: "All rooms",
   ownerless: "Rooms without an owner",
   noOwnerless: "No room needs an owner.",
@@ -230,7 +234,7 @@ export const en = {
   postAsHint: "A bot’s username. A new name creates a bot.",
   url: "URL",
   urlHint: "A password or query in the URL is hidden. If you change the URL, enter them again.",
-  roomsHint: "Separate rooms with commas. Leave empty for all public rooms.",
+  roomsHint: "Leave empty for all public rooms.",
   incomingHint: "Works with services that support Slack webhooks.",
   webhookStates: { room_archived: "Room archived", bot_removed: "Bot removed from room", bot_disabled: "Bot disabled" },
   removeWebhookText: "The webhook stops working immediately. This can’t be undone.",

@@ -95,7 +95,7 @@ export const words: AdminWords = {
   guests: "Invitados",
   guestHint: "Los invitados solo ven sus propias salas y a las personas que hay en ellas.",
   guestRooms: "Dar acceso de invitado a estas salas",
-  guestRoomsHint: "Separa las salas con comas. Los invitados no ven otras. Déjalo vacío para invitar a miembros.",
+  guestRoomsHint: "Los invitados no ven otras. Déjalo vacío para invitar a miembros.",
   roleHint: "Los administradores gestionan todas las personas, salas y ajustes.",
   moderatorHint: "Los moderadores cuidan todas las salas públicas, atienden las denuncias y vetan a personas.",
   demoteText: "Si deja de ser administrador, las invitaciones que creó dejarán de funcionar.",
@@ -128,6 +128,10 @@ export const words: AdminWords = {
   downloadData: "Descargar datos",
 
   searchRooms: "Buscar salas",
+  roomPicker: {
+    several: "Varias salas tienen este nombre. Elige una de la lista.",
+    unknown: (text) => `No hay ninguna sala «${text}». Elige una de la lista.`,
+  },
   everyRoom: "Todas las salas",
   ownerless: "Salas sin propietario",
   noOwnerless: "Ninguna sala necesita un propietario.",
@@ -232,7 +236,7 @@ export const words: AdminWords = {
   postAsHint: "El nombre de usuario de un bot. Un nombre nuevo crea un bot.",
   url: "URL",
   urlHint: "La contraseña y los parámetros de la URL están ocultos. Si cambias la URL, vuelve a escribirlos.",
-  roomsHint: "Separa las salas con comas. Déjalo vacío para todas las salas públicas.",
+  roomsHint: "Déjalo vacío para todas las salas públicas.",
   incomingHint: "Funciona con servicios compatibles con webhooks de Slack.",
   webhookStates: { room_archived: "Sala archivada", bot_removed: "Bot expulsado de la sala", bot_disabled: "Bot desactivado" },
   removeWebhookText: "El webhook dejará de funcionar de inmediato. No se puede deshacer.",

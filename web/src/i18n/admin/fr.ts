@@ -95,7 +95,7 @@ export const words: AdminWords = {
   guests: "Invités",
   guestHint: "Les invités ne voient que leurs salons et les personnes qui s’y trouvent.",
   guestRooms: "Donner un accès invité à ces salons",
-  guestRoomsHint: "Séparez les salons par des virgules. Les invités n’en voient aucun autre. Laissez vide pour inviter des membres.",
+  guestRoomsHint: "Les invités n’en voient aucun autre. Laissez vide pour inviter des membres.",
   roleHint: "Les administrateurs gèrent les personnes, les salons et les paramètres.",
   moderatorHint: "Les modérateurs veillent sur tous les salons publics, traitent les signalements et bannissent des personnes.",
   demoteText: "Si cette personne n’est plus administrateur, ses invitations cesseront de fonctionner.",
@@ -128,6 +128,10 @@ export const words: AdminWords = {
   downloadData: "Télécharger les données",
 
   searchRooms: "Rechercher des salons",
+  roomPicker: {
+    several: "Plusieurs salons portent ce nom. Choisissez-en un dans la liste.",
+    unknown: (text) => `Il n’y a pas de salon «\u00a0${text}\u00a0». Choisissez-en un dans la liste.`,
+  },
   everyRoom: "Tous les salons",
   ownerless: "Salons sans propriétaire",
   noOwnerless: "Aucun salon n’a besoin d’un propriétaire.",
@@ -232,7 +236,7 @@ export const words: AdminWords = {
   postAsHint: "Le nom d’utilisateur d’un bot. Un nouveau nom crée un bot.",
   url: "URL",
   urlHint: "Le mot de passe et les paramètres de l’URL sont masqués. Si vous modifiez l’URL, saisissez-les à nouveau.",
-  roomsHint: "Séparez les salons par des virgules. Laissez vide pour tous les salons publics.",
+  roomsHint: "Laissez vide pour tous les salons publics.",
   incomingHint: "Fonctionne avec les services compatibles avec les webhooks Slack.",
   webhookStates: { room_archived: "Salon archivé", bot_removed: "Bot retiré du salon", bot_disabled: "Bot désactivé" },
   removeWebhookText: "Le webhook cessera aussitôt de fonctionner. Cette action est irréversible.",
