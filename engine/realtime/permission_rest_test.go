@@ -93,6 +93,7 @@ var restBodies = map[string]string{
 	"PUT /api/v1/rooms/{room}/call/restrictions/{user}":              `{"restriction":"muted"}`,
 	"PUT /api/v1/me/commands":                                        `{"commands":[{"name":"help"}]}`,
 	"POST /api/v1/admin/bans":                                        `{"user":"$target"}`,
+	"POST /api/v1/admin/bans/purge " + ofNewcomer:                    `{"user":"$target"}`,
 	"POST /api/v1/admin/bans " + ofNetwork:                           `{"network":"203.0.113.0/24"}`,
 	"PATCH /api/v1/rooms/{room} " + makePrivate:                      `{"private":true}`,
 	"POST /api/v1/admin/bans of an administrator":                    `{"user":"administrator"}`,

@@ -167,6 +167,9 @@ func (p permission) lacksCaller(who, kind string) bool {
 		if needsObject || p.variant == "who is the last administrator" { // app mode refuses the examples; a backend is an administrator
 			return true
 		}
+		if p.variant == ofPeer { // app mode has no moderators
+			return true
+		}
 	}
 	return p.is(feature.Public) && slices.Contains(classCallers, who) // no token is read
 }
