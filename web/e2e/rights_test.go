@@ -9,6 +9,7 @@ import (
 
 // standing is who ada is in a room of bob's, and what kind of room it is.
 type standing struct {
+	moderator                       bool   // of the server
 	role                            string // in the room; "" if she is not a member
 	admin                           bool
 	private, announcement, archived bool
@@ -63,6 +64,7 @@ func (s stage) permitted(ada *caller, member bool) []string {
 		{"", "PUT", at + "/members/carol", object{"role": "member"}},
 		{"Remove Carol", "DELETE", at + "/members/carol", nil},
 		{"Ban from room", "POST", at + "/bans", object{"user": "carol"}},
+		{"Ban from server", "POST", "/admin/bans", object{"user": "mallory"}},
 		{"Ban and delete messages", "POST", "/admin/bans/purge", object{"user": "mallory"}},
 		{"Delete room", "DELETE", at, nil},
 	} {
@@ -101,11 +103,14 @@ func TestOfferedActions(t *testing.T) {
 	}
 	for i, s := range []standing{
 		{admin: true}, {admin: true, role: "member"}, {admin: true, role: "member", private: true},
+		{moderator: true}, {moderator: true, role: "member"}, {moderator: true, role: "member", private: true},
 		{}, {role: "member"}, {role: "moderator"}, {role: "owner"},
 		{role: "member", announcement: true}, {role: "moderator", announcement: true}, {role: "owner", archived: true},
 	} {
 		t.Logf("%+v", s)
-		if !s.admin {
+		if s.moderator {
+			bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "moderator"}, nil)
+		} else if !s.admin {
 			bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
 		}
 		if s.role == "moderator" { // the rest on a phone
@@ -133,9 +138,9 @@ func TestOfferedActions(t *testing.T) {
 		ada.ClickOn(other + `.querySelector(".name")`)
 		ada.Click("Options for this person")
 		ada.Until("see the menu", `document.querySelector("[role=menu]")`)
-		ada.offers(dialog, permitted, "", "Ban from room", "Ban and delete messages")
+		ada.offers(dialog, permitted, "", "Ban from room", "Ban from server", "Ban and delete messages")
 		dismiss()
-		if s.role == "" && !s.admin {
+		if s.role == "" && !s.admin && !s.moderator {
 			ada.offers(`document.querySelector(".room")`, nil, "", "Room settings")
 			continue
 		}

@@ -140,7 +140,7 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
           {callSlots.value?.head(r) ?? (callFeature.value && can(r.id, "post") && <span class="icon-button" />) /* keeps its place */}
           <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />
           <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />
-          {(r.role || can(r.id, "delete_room")) && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
+          {(r.role || can(r.id, "remove_members")) && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
           {hasMemberList(chat.store, r) && (
             <IconButton name="users" label={words.members} expanded={members.value && !replaced} controls="members" onClick={toggle} />
           )}
