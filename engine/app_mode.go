@@ -2,7 +2,6 @@ package engine
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -40,21 +39,6 @@ func (e *Engine) Restricted(who *Identity) bool {
 	return e.AppMode() && e.Administers(who) != nil || e.IsGuest(who.User)
 }
 
-// The values of Config.AppDisable.
-const AppDirectRooms, appEdits, appDeletions = "direct-rooms", "edits", "deletions"
-
-// EnabledInApp refuses what Config.AppDisable has turned off. Bots keep edits and deletions, which
-// streams need.
-func (e *Engine) EnabledInApp(who *Identity, what string) error {
-	if !slices.Contains(e.cfg.AppDisable, what) || !e.Restricted(who) {
-		return nil
-	}
-	if u, err := e.store.User(who.User); err != nil || u.Bot && what != AppDirectRooms {
-		return err
-	}
-	return &Error{Code: CodeForbidden, Message: "this app has turned off " + what}
-}
-
 // allowInApp applies the restrictions to an action in a room, before the table of permissions.
 func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 	switch {
@@ -63,13 +47,14 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 			return ErrNotFound
 		}
 	case a == ActDeleteOwn || a == ActDeleteOthers:
-		if r.Archived && e.Restricted(who) {
+		if !e.Restricted(who) {
+			return nil
+		}
+		if r.Archived {
 			return ErrArchived
 		}
-		return e.EnabledInApp(who, appDeletions)
-	case a == ActEditOwn:
-		return FirstError(e.EnabledInApp(who, appEdits), e.mayContactInApp(who, r))
-	case a == ActPost || a == ActReact:
+		return e.May(e.store, who, PermitDeleteOwn) // a room's moderators are users of the app too
+	case a == ActPost || a == ActReact || a == ActEditOwn:
 		return e.mayContactInApp(who, r)
 	case a == ActLeave && r.Direct:
 	case a == ActLeave || a == ActRename || a == ActHide || a == ActOpen || a == ActInvite || a == ActPromote || a == ActRemove || a == ActDeleteRoom:
@@ -97,8 +82,10 @@ func (e *Engine) MayContact(who *Identity, users []ID) error {
 	if !e.Restricted(who) {
 		return nil
 	}
-	if err := e.EnabledInApp(who, AppDirectRooms); err != nil {
-		return err
+	if e.AppMode() { // there the row also closes the direct rooms that exist
+		if err := e.May(e.store, who, PermitStartDirect); err != nil {
+			return err
+		}
 	}
 	for _, u := range users {
 		if err := e.MayKnow(who, u); err != nil {

@@ -21,6 +21,7 @@
 //   - What a user has read, and what concerns them: markers, concern.
 //   - Rooms and people: rooms, users, names, subjects, presence, signals.
 //   - Tokens and accounts: auth, first_account, suspension.
+//   - Who may do what on the server: policy, policy_check, mentions_limit.
 //   - Rights and moderation: permissions, ranks, newcomers, rules, settings, admin, app_mode, guests, bans, blocks, audit.
 //   - Limiting, delaying and caching requests: rate, read_turns, wait_caught_up, cache.
 //   - What features build on: records, consumer, majority.

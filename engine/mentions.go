@@ -8,43 +8,74 @@ import (
 	"github.com/klatch-chat/klatch/internal/text/mentions"
 )
 
-// mentions returns the members that a body names with @name, and whether it
+// mentions returns the members that a body names with @name or through groups, and whether it
 // names all with @room, @all, @everyone, @here or @channel. A body that names more
 // than the limits allow is refused, because nobody would know who of them was called.
 // kept has the names that stand for their former owners.
-func (e *Engine) mentions(author *Identity, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
+func (e *Engine) mentions(author *Identity, room ID, body string, kept map[string]ID) (mentionSet, error) {
 	names, possible, everyone, err := e.mentionedNames(body)
-	for i := 0; err == nil && i < len(names) && len(users) <= maxMentions; i++ {
-		var role Role
-		id := kept[names[i]]
-		if id.IsZero() {
-			id, err = e.mentionedUser(names[i], possible == nil || possible[names[i]])
-		}
-		if err == nil {
-			role, err = e.store.Role(room, id)
-		}
-		if err = IgnoreNotFound(err); role != RoleNone && !slices.Contains(users, id) {
-			users = append(users, id)
-		}
-	}
-	named, limit := len(users), maxMentions
-	if err == nil && len(names) > 0 && named <= limit {
-		if resolve := Slot[MentionResolver](e).Load(); resolve != nil {
-			users, err = (*resolve)(e, author, room, names, users)
-		}
-		limit = MaxCrowd
-	}
-	if len(users) > limit {
-		err = InvalidField("body", "too_long", fmt.Sprintf("a message may mention at most %d members; @room mentions all", limit))
-	}
 	if err != nil {
-		return nil, false, err
+		return mentionSet{}, err
 	}
-	return storedMentions(users, named), everyone, nil
+	m := mentionSet{author: author.User, everyone: everyone}
+	if len(names) == 0 {
+		return m, nil
+	}
+	m.users, err = e.namedMembers(room, names, possible, kept)
+	if err != nil {
+		return mentionSet{}, err
+	}
+	m.named = len(m.users)
+
+	resolve := Slot[MentionResolver](e).Load()
+	if resolve == nil {
+		return m, nil
+	}
+	m.users, err = (*resolve)(e, author, room, names, m.users)
+	if err != nil {
+		return mentionSet{}, err
+	}
+	if len(m.users) > MaxCrowd {
+		return mentionSet{}, tooManyMentions(MaxCrowd)
+	}
+	return m, nil
 }
 
-// MentionResolver adds to users the members that some names stand for. Users may have those names too.
-// An engine uses the one in its Slot.
+// namedMembers returns the members of a room who have some names.
+func (e *Engine) namedMembers(room ID, names []string, possible map[string]bool, kept map[string]ID) ([]ID, error) {
+	var users []ID
+	for _, name := range names {
+		id := kept[name]
+		if id.IsZero() {
+			var err error
+			id, err = e.mentionedUser(name, possible == nil || possible[name])
+			if errors.Is(err, ErrNotFound) {
+				continue
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+		role, err := e.store.Role(room, id)
+		if IgnoreNotFound(err) != nil {
+			return nil, err
+		}
+		if role != RoleNone && !slices.Contains(users, id) {
+			users = append(users, id)
+		}
+		if len(users) > maxMentions {
+			return nil, tooManyMentions(maxMentions)
+		}
+	}
+	return users, nil
+}
+
+func tooManyMentions(limit int) error {
+	return InvalidField("body", "too_long", fmt.Sprintf("a message may mention at most %d members; @room mentions all", limit))
+}
+
+// MentionResolver adds to users the members that some names stand for. Users may have those names too. It may
+// stop once it has exceeded the author's MentionLimit. An engine uses the one in its Slot.
 type MentionResolver func(e *Engine, author *Identity, room ID, names []string, users []ID) ([]ID, error)
 
 // fewNames is how many names of a body are looked up one by one. An unknown name costs a read of the
@@ -104,13 +135,30 @@ func (e *Engine) formerOwner(name string) (ID, error) {
 	return ID{}, ErrNotFound
 }
 
-// editedMentions is mentionsBy for a message's new body. Its former names keep their users (package formernames).
-func (e *Engine) editedMentions(old Message, body string) (users []ID, everyone bool, err error) {
+// editedMentions gives an edit the mentions of its body. The caller must call limitEdit of the result before it
+// appends the edit. Former names keep their users (package formernames).
+func (e *Engine) editedMentions(who *Identity, old Message, edit *Edited) (mentionSet, error) {
+	author := who
+	if who.User != old.User {
+		author = &Identity{User: old.User}
+	}
 	var kept map[string]ID
-	if find := Slot[func(*Engine, Message) (map[string]ID, error)](e).Load(); find != nil && len(old.Mentions) > 0 {
-		if kept, err = (*find)(e, old); err != nil {
-			return nil, false, err
+	var err error
+	find := Slot[func(*Engine, Message) (map[string]ID, error)](e).Load()
+	if find != nil && len(old.Mentions) > 0 {
+		kept, err = (*find)(e, old)
+		if err != nil {
+			return mentionSet{}, err
 		}
 	}
-	return e.mentionsBy(&Identity{User: old.User}, old.Room, body, kept)
+	m, err := e.mentions(author, old.Room, edit.Body, kept)
+	if err != nil {
+		return mentionSet{}, err
+	}
+	m, err = e.withLimit(m, author, old.Room)
+	if err != nil {
+		return mentionSet{}, err
+	}
+	edit.Mentions, edit.Everyone = m.stored(nil, 0)
+	return m, nil
 }

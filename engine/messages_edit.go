@@ -58,10 +58,11 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 		}
 	}
 	var edit *Edited
+	var mentions mentionSet
 	// Clients send the present body along with new data, which is no edit.
 	if err == nil && c.Body != nil && (m.Body != old.Body || c.Data == "" || end != "" || old.Stream == StreamOpen) {
 		edit = &Edited{Message: m.ID, Body: m.Body, End: end}
-		edit.Mentions, edit.Everyone, err = e.editedMentions(old, m.Body)
+		mentions, err = e.editedMentions(who, old, edit)
 	}
 	if err == nil {
 		err = e.chargeEdit(who, edit, c.Data)
@@ -87,6 +88,9 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 			err = b.SetData(m.Room, m.ID, string(m.Data))
 		}
 		if err != nil || edit == nil {
+			return err
+		}
+		if err := mentions.limitEdit(b, m.Room, edit); err != nil {
 			return err
 		}
 		return b.edit(old, edit)
@@ -186,10 +190,14 @@ func (e *Engine) target(who *Identity, room, id ID, own, others action) (Message
 	if m.User == who.User {
 		_, _, err = e.Enter(who, room, own)
 	}
-	if err != nil && others != nobody {
-		_, _, err = e.Enter(who, room, others)
+	if err == nil || others == nobody {
+		return m, err
 	}
-	return m, err
+	_, _, asModerator := e.Enter(who, room, others)
+	if asModerator == ErrForbidden { // the author's refusal says more
+		return m, err
+	}
+	return m, asModerator
 }
 
 // nobody marks an action that only the author may do.

@@ -349,7 +349,7 @@ func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (*Event, er
 			return nil, err
 		}
 	}
-	p.Mentions, p.Everyone, err = e.mentionsBy(who, n.Room, n.Body, nil)
+	p.Mentions, p.Everyone, err = e.postedMentions(who, n.Room, n.Body)
 	if err != nil {
 		return nil, err
 	}

@@ -302,7 +302,7 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		switch p.Type {
 		case RecordThreadFollow, RecordThreadRead:
 			return e.pastThreadRecord(ev, p)
-		case RecordSetting:
+		case RecordSetting, RecordSelfService:
 			return []delivery{{user: allUsers, notice: &ServerNotice{Type: "community_changed"}}}, nil
 		case RecordEmoji:
 			n := &ServerNotice{Type: "emoji_changed", Name: p.Key}
@@ -404,7 +404,7 @@ func (e *Engine) pastRead(ev *Event) ([]delivery, error) {
 // silentRecord reports whether a type of record is the server's, and past makes no notice of it. A group can
 // write thousands, which every session that resumes would read.
 func (e *Engine) silentRecord(typ string) bool {
-	return strings.HasPrefix(typ, "server.") && typ != RecordSetting && typ != RecordEmoji && e.recordNotice(typ).make == nil
+	return strings.HasPrefix(typ, "server.") && typ != RecordSetting && typ != RecordSelfService && typ != RecordEmoji && e.recordNotice(typ).make == nil
 }
 
 // pastMember returns the notice that a user joined, left or changed role. Above

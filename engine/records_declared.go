@@ -15,6 +15,7 @@ func (t RecordType[T]) Declaration() lifecycle.Declaration {
 var OwnRecords = lifecycle.List(
 	AccountSubjects, SessionEnds, SoleSessions, tokenLifetimes, revokedExpiries, nameSources, guestFlags, moderatorFlags, Probations, Suspensions, IdentityLinks,
 	RoomKeys, RoomSuccessors, DerivedNames, adminNames, tenures, roomData, Introductions,
+	SelfService, mentionTotals,
 	RoomRules, RoomBans, slowPosts, slowEdits, Settings, Modes, EmojiVersions,
 	messageData, openStreams, StreamStops, takeovers, threadFollows, threadMarkers, RoomMarks,
 	NewcomerIndex, RunningWaits, FirstPosts, NewcomerWaits, NewcomerPauses,

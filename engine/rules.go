@@ -8,10 +8,9 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-// Rules narrow the table of permissions: announcement rooms, slow mode, bans from a room, and who
-// may mention a whole room or create one (settings.go). They are records. Package moderation writes
-// those of rooms; the engine enforces them, so that they hold for every protocol and for programs
-// that embed it.
+// Rules narrow the table of permissions: announcement rooms, slow mode and bans from a room. They are
+// records. Package moderation writes them; the engine enforces them, so that they hold for every protocol
+// and for programs that embed it.
 //
 // The store reads a room's rules into Room, so a post to a room without rules reads nothing more.
 //
@@ -55,10 +54,9 @@ var (
 var (
 	errAnnouncement = &Error{Code: CodeForbidden, Message: "this is an announcement room: only its moderators may post"}
 	ErrRoomBan      = &Error{Code: CodeForbidden, Message: "you are banned from this room"}
-	errRoomCreation = &Error{Code: CodeForbidden, Message: "only administrators may create rooms on this server"}
 )
 
-// allowByRules applies a room's rules to an action that the table permits.
+// allowByRules applies a room's rules and the server's policy to an action that the table permits.
 func (e *Engine) allowByRules(who *Identity, a action, r Room, role Role) error {
 	writes := a == ActPost || a == ActEditOwn
 	// A banned user is a member until evictBanned has run, if they joined on a node that lacked the ban.
@@ -66,6 +64,9 @@ func (e *Engine) allowByRules(who *Identity, a action, r Room, role Role) error 
 		if err := RefuseBanned(e.store, r.ID, who.User, ErrRoomBan); err != nil {
 			return err
 		}
+	}
+	if err := e.allowByPolicy(who, a); err != nil {
+		return err
 	}
 	if !writes || !r.Announcement {
 		return nil
@@ -223,45 +224,6 @@ func (e *Engine) admitEmoji(b *Batch, who *Identity, m Message) error {
 		return err
 	}
 	return &Error{Code: CodeConflict, Message: fmt.Sprintf("you have %d reactions to this message: remove one first", own)}
-}
-
-// mentionsBy is mentions for an author. If they may not mention the whole room, the message is stored
-// without that mention: a refusal would lose the posts of programs that know no such rule.
-func (e *Engine) mentionsBy(author *Identity, room ID, body string, kept map[string]ID) (users []ID, everyone bool, err error) {
-	if users, everyone, err = e.mentions(author, room, body, kept); err == nil && everyone {
-		everyone, err = e.MayMentionEveryone(author, room)
-	}
-	return users, everyone, err
-}
-
-// MayMentionEveryone reports whether a user's @room notifies a room.
-func (e *Engine) MayMentionEveryone(who *Identity, room ID) (bool, error) {
-	if only, err := e.Setting(SettingMentionEveryone); err != nil || only == "" {
-		return err == nil, err
-	}
-	r, err1 := e.store.Room(room)
-	role, err2 := e.store.Role(room, who.User)
-	if err := FirstError(err1, err2); err != nil || r.Direct {
-		return err == nil, err
-	}
-	return e.Trusted(who, role)
-}
-
-// MayCreateRoom checks that the caller may create a room that is not direct.
-func (e *Engine) MayCreateRoom(who *Identity) error {
-	if e.IsGuest(who.User) {
-		return errGuest
-	}
-	if e.Restricted(who) {
-		return errBackendOnly
-	}
-	only, err := e.Setting(SettingCreateRooms)
-	if err == nil && only != "" {
-		if err = e.Administers(who); err == ErrForbidden { // other refusals name their remedy
-			err = errRoomCreation
-		}
-	}
-	return err
 }
 
 // RemoveMember ends a user's membership of a room, if they have one, together with the update's records.

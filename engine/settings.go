@@ -23,12 +23,6 @@ var (
 	EmojiVersions = RecordType[string]{Name: RecordEmoji, Owner: lifecycle.Server}
 )
 
-// The keys of the settings that restrict members.
-const (
-	SettingCreateRooms     = "create_rooms"
-	SettingMentionEveryone = "mention_everyone"
-)
-
 // Setting returns a setting of the community; "" if it has its default.
 func (e *Engine) Setting(key string) (string, error) {
 	value, _, err := Settings.GetOf(e.store, ID{}, key)

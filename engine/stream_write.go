@@ -35,6 +35,9 @@ var (
 
 // streamLimit returns how many open streams a user may have.
 func (e *Engine) streamLimit(user ID) (int, error) {
+	if err := e.May(e.store, &Identity{User: user}, PermitEditOwn); err != nil { // finishing replaces the text
+		return 0, err
+	}
 	u, err := e.store.User(user)
 	switch {
 	case err != nil || e.streamsFreely(&u):
@@ -42,7 +45,7 @@ func (e *Engine) streamLimit(user ID) (int, error) {
 	case e.cfg.BeforePost != nil: // readers would see the deltas before the hook does
 		return 0, &Error{Code: CodeForbidden, Message: "this server checks messages before they are shown, so only bots and administrators may stream"}
 	}
-	return streamsPerPerson, e.EnabledInApp(&Identity{User: user}, appEdits) // finishing replaces the text
+	return streamsPerPerson, nil
 }
 
 // admit checks in the committer that a user may start another stream.
@@ -331,7 +334,8 @@ func (e *Engine) storeInterruption(st *stream, text string) error {
 	}
 	text = strings.ToValidUTF8(text[:min(len(text), max(0, e.cfg.MaxMessage-len(interruptedMark)))], "")
 	edit := Interruption(st.id, text)
-	if edit.Mentions, edit.Everyone, err = e.mentionsBy(&Identity{User: m.User}, st.room, text, nil); IgnoreNotFound(err) != nil {
+	mentions, err := e.editedMentions(&Identity{User: m.User}, m, edit)
+	if IgnoreNotFound(err) != nil {
 		return err
 	}
 	_, err = e.WriteSized(ctx, WriteOverhead+len(text), func(b *Batch) error {
@@ -340,6 +344,9 @@ func (e *Engine) storeInterruption(st *stream, text string) error {
 			_, err = b.Tx.Room(st.room)
 		}
 		if err == nil && m.Stream == StreamOpen {
+			if err := mentions.limitEdit(b, st.room, edit); err != nil {
+				return err
+			}
 			return b.edit(m, edit)
 		}
 		if IgnoreNotFound(err) != nil {

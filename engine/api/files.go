@@ -88,6 +88,9 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (_ reply, err er
 	if s.Files == nil {
 		return reply{}, errNoUploads
 	}
+	if err := s.engine.May(s.engine.Store(), r.who, engine.PermitUpload); err != nil {
+		return reply{}, err
+	}
 	r.Body = bufferedBody{bufio.NewReaderSize(r.Body, formBuffer), r.Body}
 	form, err := r.MultipartReader()
 	if err != nil {

@@ -122,6 +122,9 @@ func tus(do func(*server, http.ResponseWriter, *request) (engine.Upload, int, er
 }
 
 func (s *server) createUpload(w http.ResponseWriter, r *request) (engine.Upload, int, error) {
+	if err := s.engine.May(s.engine.Store(), r.who, engine.PermitUpload); err != nil {
+		return engine.Upload{}, 0, err
+	}
 	if deferred := r.Header.Get("Upload-Defer-Length"); deferred != "" && deferred != "1" {
 		return engine.Upload{}, 0, errDeferLength
 	}

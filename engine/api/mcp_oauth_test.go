@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -196,7 +197,14 @@ func TestMCPGrantIsNoAdministrator(t *testing.T) {
 		ann.do("PUT", "/rooms/"+room+"/members/admin", object{"role": "member"})
 	}
 	admin.do("PATCH", "/admin/community", object{"mention_everyone": "moderators"}).want(200)
-	admin.do("POST", "/admin/groups", object{"name": "design", "add": []string{"ann"}}).want(201)
+	many := []string{"ann"}
+	for i := range 20 {
+		name := fmt.Sprint("person", i)
+		many = append(many, name)
+		admin.do("POST", "/admin/users", object{"username": name}).want(201)
+		ann.do("PUT", "/rooms/slow/members/"+name, object{"role": "member"}).want(204)
+	}
+	admin.do("POST", "/admin/groups", object{"name": "design", "add": many}).want(201)
 	for exempt, c := range map[bool]caller{true: admin, false: admin.connectAgent(object{"write": true}).caller} {
 		c.toolShows("post_message", object{"room": "news", "body": "hi"}, "announcement room", !exempt)
 		posted := c.tool("post_message", object{"room": "slow", "body": "@room @design"})

@@ -31,6 +31,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
 	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/permissions"
 	"github.com/klatch-chat/klatch/internal/features/pins"
 	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/features/problems"
@@ -75,6 +76,7 @@ var All = append(basic,
 	email.Feature,
 	digest.Feature,
 	groups.Feature,
+	permissions.Feature,
 	roomrestore.Feature,
 	formernames.Feature,
 	saved.Feature,

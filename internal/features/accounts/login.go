@@ -178,7 +178,7 @@ func UpdateMe(ctx context.Context, e *engine.Engine, who *engine.Identity, c Pro
 	var checked engine.ID
 	var session engine.Claims
 	if c.DisplayName != nil {
-		err = engine.FirstError(checkDisplayName(*c.DisplayName), CheckRule(e.Store(), who.User, RuleChooseName))
+		err = engine.FirstError(checkDisplayName(*c.DisplayName), e.May(e.Store(), who, engine.PermitChooseName))
 		if e.AppMode() && e.Restricted(who) {
 			err = errBackendName
 		}

@@ -42,7 +42,7 @@ var settingFlags = []feature.Parameter{
 	{Name: "contact", Flag: "contact", Usage: "TEXT on how to reach an administrator, for people who cannot sign in"},
 	{Name: "color", Flag: "color", Usage: "the web client's accent COLOR, such as 0b6b57; empty restores the default"},
 	{Name: "create_rooms", Flag: "create-rooms", Usage: "WHO may create rooms: everyone or admins"},
-	{Name: "mention_everyone", Flag: "mention-everyone", Usage: "WHO may notify a whole room with @room: everyone or moderators"},
+	{Name: "mention_everyone", Flag: "mention-everyone", Usage: "WHO may notify many people with one message: everyone or moderators"},
 }
 
 func checkChange(input map[string]any) error {

@@ -2,7 +2,6 @@
 package community
 
 import (
-	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -48,8 +47,9 @@ type CommunityProfile struct {
 // CommunitySettings is the community as administrators see it.
 type CommunitySettings struct {
 	CommunityProfile
-	CreateRooms string `json:"create_rooms" schema:"enum=everyone|admins"` // who may create rooms that are not direct
-	// MentionEveryone says whose @room notifies a room that is not direct. Administrators and bots count as moderators.
+	// CreateRooms is everyone if members have the permission create_rooms. /admin/permissions has the exact rank.
+	CreateRooms string `json:"create_rooms" schema:"enum=everyone|admins"`
+	// MentionEveryone is everyone if members have the permission notify_many.
 	MentionEveryone string `json:"mention_everyone" schema:"enum=everyone|moderators"`
 }
 
@@ -62,20 +62,61 @@ type CommunityChange struct {
 	Color           *string `json:"color,omitempty"` // three or six hexadecimal digits, with or without #
 }
 
+// ruleFlag is a row of the policy as the community's settings show it: everyone, or one restriction.
+type ruleFlag struct {
+	field      string
+	permission engine.Permission
+	word       string // of the restriction
+	least      engine.LeastRank
+}
+
+var (
+	createRooms     = ruleFlag{"create_rooms", engine.PermitCreateRooms, "admins", engine.ForAdmins}
+	mentionEveryone = ruleFlag{"mention_everyone", engine.PermitNotifyMany, "moderators", engine.ForModerators}
+)
+
+// show returns everyone if members have the permission.
+func (f ruleFlag) show(e *engine.Engine) (string, error) {
+	least, err := engine.ChosenRank(e.Store(), f.permission)
+	if err != nil {
+		return "", err
+	}
+	if least.Admits(engine.RankMember) {
+		return allowEveryone, nil
+	}
+	return f.word, nil
+}
+
+// parse returns the value of the row for a word. everyone is its default.
+func (f ruleFlag) parse(e *engine.Engine, word string) (engine.LeastRank, error) {
+	switch strings.TrimSpace(word) {
+	case f.word:
+		return f.least, nil
+	case allowEveryone:
+		rule, err := e.RuleOf(e.Store(), f.permission)
+		return rule.Default, err
+	}
+	return "", engine.InvalidField(f.field, "unknown", fmt.Sprintf("%s must be %s or %s", f.field, allowEveryone, f.word))
+}
+
 // Settings returns the community's settings. It checks no rights: all but CommunityProfile is for
 // administrators.
 func Settings(e *engine.Engine) (c CommunitySettings, err error) {
-	c.Registration, c.CreateRooms, c.MentionEveryone = string(e.Registration()), allowEveryone, allowEveryone
+	c.Registration = string(e.Registration())
 	c.Email = email.Enabled(e)
-	for key, field := range map[string]*string{
-		settingName: &c.Name, settingContact: &c.Contact, settingLogo: &c.Logo, settingColor: &c.Color,
-		engine.SettingCreateRooms: &c.CreateRooms, engine.SettingMentionEveryone: &c.MentionEveryone,
-	} {
-		value, err := e.Setting(key)
+	for key, field := range map[string]*string{settingName: &c.Name, settingContact: &c.Contact, settingLogo: &c.Logo, settingColor: &c.Color} {
+		*field, err = e.Setting(key)
 		if err != nil {
-			return c, err
+			return CommunitySettings{}, err
 		}
-		*field = cmp.Or(value, *field)
+	}
+	c.CreateRooms, err = createRooms.show(e)
+	if err != nil {
+		return CommunitySettings{}, err
+	}
+	c.MentionEveryone, err = mentionEveryone.show(e)
+	if err != nil {
+		return CommunitySettings{}, err
 	}
 	if c.Logo != "" {
 		c.Logo = "api/v1/community/logo?v=" + c.Logo
@@ -92,23 +133,13 @@ func ChangeCommunity(ctx context.Context, e *engine.Engine, who *engine.Identity
 	for _, s := range []struct {
 		key   string
 		value *string
-		limit int    // of a text
-		only  string // of a rule: its value other than the default
-	}{
-		{settingName, c.Name, maxCommunityName, ""}, {settingContact, c.Contact, maxContact, ""},
-		{engine.SettingCreateRooms, c.CreateRooms, 0, "admins"}, {engine.SettingMentionEveryone, c.MentionEveryone, 0, "moderators"},
-	} {
+		limit int
+	}{{settingName, c.Name, maxCommunityName}, {settingContact, c.Contact, maxContact}} {
 		if s.value == nil {
 			continue
 		}
 		value := strings.Join(strings.Fields(*s.value), " ")
-		switch {
-		case s.only != "" && value == allowEveryone:
-			value = ""
-		case s.only != "" && value != s.only:
-			return engine.Receipt{}, engine.InvalidField(s.key, "unknown", fmt.Sprintf("%s must be %s or %s", s.key, allowEveryone, s.only))
-		}
-		if err := engine.CheckText(s.key, value, 0, max(s.limit, len(s.only))); err != nil {
+		if err := engine.CheckText(s.key, value, 0, s.limit); err != nil {
 			return engine.Receipt{}, err
 		}
 		changes = append(changes, [2]string{s.key, value})
@@ -120,7 +151,23 @@ func ChangeCommunity(ctx context.Context, e *engine.Engine, who *engine.Identity
 		}
 		changes = append(changes, [2]string{settingColor, color})
 	}
+	rules := map[engine.Permission]engine.LeastRank{}
+	for flag, word := range map[ruleFlag]*string{createRooms: c.CreateRooms, mentionEveryone: c.MentionEveryone} {
+		if word == nil {
+			continue
+		}
+		least, err := flag.parse(e, *word)
+		if err != nil {
+			return engine.Receipt{}, err
+		}
+		rules[flag.permission] = least
+	}
 	return e.Manage(ctx, who, engine.WriteOverhead+engine.MaxRecordValue, func(b *engine.Batch) error {
+		for permission, least := range rules {
+			if err := b.SetPermission(permission, least); err != nil {
+				return err
+			}
+		}
 		for _, c := range changes {
 			if err := setText(b, engine.Settings, c[0], c[1]); err != nil {
 				return err

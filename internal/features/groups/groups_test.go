@@ -22,7 +22,7 @@ func TestGroupMentions(t *testing.T) {
 	mentions(x.Bob, "@a @b @c @d @e @f @g @h @i @design", x.Bob.User)
 	mentions(x.Ann, "`@design`")
 	x.Do(enginetest.As(x.Root), "adminChangeCommunity", `{"mention_everyone":"moderators"}`)
-	mentions(x.Bob, "@design")
+	mentions(x.Bob, "@design", x.Bob.User) // a small group is not many people
 	mentions(x.Ann, "@design", x.Bob.User)
 	x.Do(enginetest.As(x.Root), "adminSetGroup", `{"name":"design","remove":["bob"]}`)
 	mentions(x.Ann, "@design")

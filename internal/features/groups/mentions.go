@@ -24,8 +24,16 @@ func mentioned(e *engine.Engine, author *engine.Identity, room engine.ID, names 
 	if err != nil || len(found) == 0 || e.IsGuest(author.User) {
 		return users, err
 	}
-	if may, err := e.MayMentionEveryone(author, room); err != nil || !may {
-		return users, err
+	limit, err := e.MentionLimit(author, room)
+	if err != nil {
+		return nil, err
+	}
+	most := engine.MaxCrowd
+	if limit > 0 {
+		most = limit + 1 // the author does not count
+	}
+	if len(found) > maxMentioned && limit > 0 {
+		return users, nil // as with groups that are too large for this author
 	}
 	if len(found) > maxMentioned {
 		return nil, feature.Invalid("body", "too_long", fmt.Sprintf("a message may mention at most %d groups", maxMentioned))
@@ -38,12 +46,12 @@ func mentioned(e *engine.Engine, author *engine.Identity, room engine.ID, names 
 		}
 		people = append(people, roster...)
 	}
-	return appendPresent(users, e.Store(), room, sorted(people))
+	return appendPresent(users, e.Store(), room, sorted(people), most)
 }
 
 // appendPresent appends those people who are in a room. It reads the shorter of the two lists, and stops when
-// there are more than a message may mention.
-func appendPresent(users []engine.ID, store engine.Store, room engine.ID, people []engine.ID) ([]engine.ID, error) {
+// there are more than most.
+func appendPresent(users []engine.ID, store engine.Store, room engine.ID, people []engine.ID, most int) ([]engine.ID, error) {
 	named := sorted(slices.Clone(users))
 	r, err := store.Room(room)
 	for after := (engine.ID{}); err == nil && r.Members < len(people); {
@@ -55,11 +63,11 @@ func appendPresent(users []engine.ID, store engine.Store, room engine.ID, people
 				users = append(users, user)
 			}
 		}
-		if len(page) < engine.MaxPage || len(users) > engine.MaxCrowd {
+		if len(page) < engine.MaxPage || len(users) > most {
 			return users, err
 		}
 	}
-	for i := 0; err == nil && i < len(people) && len(users) <= engine.MaxCrowd; i++ {
+	for i := 0; err == nil && i < len(people) && len(users) <= most; i++ {
 		var role engine.Role
 		if role, err = store.Role(room, people[i]); role != engine.RoleNone && !engine.HasID(named, people[i]) {
 			users = append(users, people[i])

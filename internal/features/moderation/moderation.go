@@ -118,8 +118,13 @@ type Rights struct {
 	// Alone says why nobody else reads a direct room: it is for the caller's notes or alerts of reports, or
 	// the accounts of the others are banned, disabled or deleted.
 	Alone string `json:"alone,omitempty" schema:"enum=notes|alerts|banned|disabled|deleted"`
-	// NoDirectRooms is set outside of rooms if the app has turned direct rooms off for the caller.
+	// MentionLimit is how many other people a message of the caller may mention in the room, together with its
+	// edits. Mentions that would exceed it notify nobody. Absent if the server sets no such limit for the caller.
+	MentionLimit int `json:"mention_limit,omitempty" schema:"minimum=1"`
+	// NoDirectRooms is set outside of rooms if the caller may not start direct rooms.
 	NoDirectRooms bool `json:"no_direct_rooms,omitempty"`
+	// NoUploads is set outside of rooms if the caller may not upload files.
+	NoUploads bool `json:"no_uploads,omitempty"`
 	// AppMode is set outside of rooms if the server runs in app mode, which has no profiles.
 	AppMode bool `json:"app_mode,omitempty"`
 	// ExternalSession is set outside of rooms if another app has signed the caller in, and so may change the user without notice.
@@ -131,6 +136,14 @@ type Rights struct {
 }
 
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
+	direct, err := c.Engine.Has(c.Engine.Store(), c.Who, engine.PermitStartDirect)
+	if err != nil {
+		return Rights{}, err
+	}
+	uploads, err := c.Engine.Has(c.Engine.Store(), c.Who, engine.PermitUpload)
+	if err != nil {
+		return Rights{}, err
+	}
 	rights, err1 := rooms.ServerRights(c.Engine, c.Who)
 	due, err2 := accounts.FactorDue(c.Engine, c.Who)
 	newcomer, err := newcomerRights(c.Engine, c.Who.User)
@@ -140,7 +153,7 @@ func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, e
 	return Rights{
 		Newcomer: newcomer,
 
-		Rights: append([]engine.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, engine.AppDirectRooms) != nil,
+		Rights: append([]engine.RightName{}, rights...), NoDirectRooms: !direct, NoUploads: !uploads,
 		AppMode: c.Engine.AppMode(), ExternalSession: c.Who.Token.IsZero(), FactorMissing: c.Engine.Moderates(c.Who) == accounts.ErrFactorMissing,
 		FactorDue: due,
 	}, engine.FirstError(err1, err2)
@@ -164,10 +177,14 @@ func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, err
 			return Rights{}, r.err
 		}
 	}
+	limit, err := c.Engine.MentionLimit(c.Who, c.Room)
+	if err != nil {
+		return Rights{}, err
+	}
 	_, banned, err := engine.RoomBans.Get(c.Engine.Store(), engine.RecordOwner{Room: c.Room}, c.Who.User.String())
 	manage, err1 := rooms.MembersManage(c.Engine, c.Room)
 	alone, err2 := rooms.WhyAlone(c.Engine, c.Who.User, c.Room)
-	return Rights{Rights: rights, PostIn: wait.Milliseconds(), Banned: banned, MembersManage: manage, Alone: alone}, engine.FirstError(err, err1, err2)
+	return Rights{Rights: rights, PostIn: wait.Milliseconds(), Banned: banned, MembersManage: manage, Alone: alone, MentionLimit: limit}, engine.FirstError(err, err1, err2)
 }
 
 // denied reports whether a check of rights has said no, as opposed to having failed.

@@ -15,7 +15,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/bans"
-	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
@@ -91,28 +90,6 @@ func TestSlowMode(t *testing.T) {
 		time.Sleep(40 * time.Second)
 		s.AddPost(s.bob, s.room, "two")
 	})
-}
-
-func TestMentionEveryoneRule(t *testing.T) {
-	s := newServer(t)
-	_, err := community.ChangeCommunity(t.Context(), s.Engine, s.admin, community.CommunityChange{MentionEveryone: new("moderators")})
-	s.must(err)
-	direct, _, err := rooms.DirectRoom(t.Context(), s.Engine, s.bob, []engine.ID{s.ann.User, s.mallory.User})
-	s.must(err)
-	for _, c := range []struct {
-		who  *engine.Identity
-		room engine.ID
-		may  bool
-	}{{s.ann, s.room, true}, {s.bob, s.room, false}, {s.bob, direct.ID, true}} {
-		posted := s.AddPost(c.who, c.room, "@everyone and @mallory")
-		edited, _, err := s.Edit(t.Context(), c.who, c.room, s.AddPost(c.who, c.room, "harmless").ID, "@room")
-		s.must(err)
-		rights, _, err := rooms.RoomRights(s.Engine, c.who, c.room)
-		s.must(err)
-		if posted.Everyone != c.may || edited.Everyone != c.may || slices.Contains(rights, "mention_everyone") != c.may || len(posted.Mentions) != 1 {
-			t.Errorf("want %v: posted %+v, edited %+v, rights %v", c.may, posted, edited, rights)
-		}
-	}
 }
 
 func TestReportShowsOneMessageOfADirectRoom(t *testing.T) {

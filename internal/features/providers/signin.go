@@ -353,7 +353,8 @@ func (s *providedSignIn) acceptInvite(b *engine.Batch) (err error) {
 
 // applyName follows the provider's name for a person who may not choose theirs.
 func (s *providedSignIn) applyName(b *engine.Batch) error {
-	if err := accounts.CheckRule(b.Tx, s.user, accounts.RuleChooseName); err != accounts.ErrRule {
+	chooses, err := s.e.Has(b.Tx, &engine.Identity{User: s.user}, engine.PermitChooseName)
+	if err != nil || chooses {
 		return err
 	}
 	name := engine.ShownText(s.DisplayName, engine.MaxDisplayName)

@@ -24,7 +24,7 @@ type NewRoom struct {
 
 // CreateRoom creates a room; the caller becomes its owner.
 func CreateRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewRoom) (engine.RoomView, engine.Receipt, error) {
-	if err := e.MayCreateRoom(who); err != nil {
+	if err := e.May(e.Store(), who, engine.PermitCreateRooms); err != nil {
 		return engine.RoomView{}, engine.Receipt{}, err
 	}
 	if n.Key != "" {

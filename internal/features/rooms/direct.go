@@ -29,6 +29,9 @@ func DirectRoom(ctx context.Context, e *engine.Engine, who *engine.Identity, use
 	}
 	id := IDOfDirectRoom(all)
 	exists, err := e.Store().RoomExists(id)
+	if err == nil && !exists {
+		err = e.May(e.Store(), who, engine.PermitStartDirect)
+	}
 	added := make([]addition, len(all))
 	for i := 0; err == nil && !exists && i < len(all); i++ {
 		if err = e.Accepts(all[i], who.User); err == nil {

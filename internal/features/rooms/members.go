@@ -81,6 +81,9 @@ func SetMember(ctx context.Context, e *engine.Engine, who *engine.Identity, room
 	} else if err == nil {
 		err = checkRole(e, who.User, r, user, had, role)
 	}
+	if err == nil && had == engine.RoleNone && user != who.User {
+		err = e.May(e.Store(), who, engine.PermitAddMembers)
+	}
 	if err == nil && had == engine.RoleNone {
 		if err = e.Accepts(user, who.User, room); err == nil {
 			added, err = mayBeAdded(e, user, who.User, 0)

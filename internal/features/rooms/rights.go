@@ -30,6 +30,10 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 	if err != nil {
 		return nil, 0, err
 	}
+	adds, err := e.Has(e.Store(), who, engine.PermitAddMembers)
+	if err != nil {
+		return nil, 0, err
+	}
 	posts, alone := false, ""
 	if r.Direct && r.Members < 2 {
 		if alone, err = WhyAlone(e, who.User, room); err != nil {
@@ -45,6 +49,9 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		}
 		if a.right == engine.RightPost && alone == "deleted" {
 			continue // Authorize still permits pins
+		}
+		if a.right == engine.Right(engine.ActInvite) && !adds {
+			continue
 		}
 		_, err := e.Authorize(who, room, a.right)
 		if err == nil {
@@ -66,17 +73,24 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		return rights, 0, nil
 	}
 	if !slices.Contains(rights, "change_room") {
-		if err := OrAsMember(e, who, room, engine.ErrForbidden); err == nil {
+		err := OrAsMember(e, who, room, engine.ErrForbidden)
+		switch {
+		case err == nil && adds:
 			rights = append(rights, "add_members", "set_topic")
-		} else if !engine.Denied(err) {
+		case err == nil:
+			rights = append(rights, "set_topic")
+		case !engine.Denied(err):
 			return nil, 0, err
 		}
 	}
-	everyone, err1 := e.MayMentionEveryone(who, room)
-	trusted, err2 := e.Trusted(who, role)
-	if err = engine.FirstError(err1, err2); everyone {
+	limit, err := e.MentionLimit(who, room)
+	if err != nil {
+		return nil, 0, err
+	}
+	if engine.MayMentionEveryone(r, limit) {
 		rights = append(rights, "mention_everyone")
 	}
+	trusted, err := e.Trusted(who, role)
 	if trusted {
 		rights = append(rights, "skip_slow_mode")
 	} else if err == nil && r.SlowMode > 0 {
@@ -87,10 +101,11 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 
 // ServerRights returns what the caller may do outside of rooms.
 func ServerRights(e *engine.Engine, who *engine.Identity) (rights []engine.RightName, err error) {
+	createsRooms := func(who *engine.Identity) error { return e.May(e.Store(), who, engine.PermitCreateRooms) }
 	for _, r := range []struct {
 		name  engine.RightName
 		check func(*engine.Identity) error
-	}{{"create_room", e.MayCreateRoom}, {"moderate", e.Moderates}, {"administer", e.Administers}} {
+	}{{"create_room", createsRooms}, {"moderate", e.Moderates}, {"administer", e.Administers}} {
 		if err := r.check(who); err == nil {
 			rights = append(rights, r.name)
 		} else if !engine.Denied(err) {

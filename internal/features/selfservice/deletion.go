@@ -25,8 +25,8 @@ func deleteAccount(ctx context.Context, c *feature.Call, in OwnDeletion) (none f
 		return none, feature.Invalid("username", "wrong", "this is not your username")
 	}
 	c.Engine.CatchUp(ctx) // another node may have a new hold or rule, or have lost an administrator
-	if err = allow(c, ruleDeleteAccount); err == nil && in.DeleteMessages {
-		err = allow(c, ruleDeleteMessages)
+	if err = allow(c, engine.PermitDeleteAccount); err == nil && in.DeleteMessages {
+		err = allow(c, engine.PermitDeleteMessages)
 	}
 	if err != nil {
 		return none, err

@@ -9,17 +9,20 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
-var settings = accounts.SelfService
+// These routes and commands are older than the policy (engine.Permission), and show four of its rows in their
+// own words.
+
+var settings = engine.SelfService
 
 // The keys of settings, which are also the fields of the API.
 const (
 	ruleRename         = "rename"
 	ruleDeleteAccount  = "delete_account"
 	ruleDeleteMessages = "delete_messages"
+	ruleChooseName     = "choose_name"
 	mailDomains        = "mail_domains"
 )
 
@@ -59,14 +62,35 @@ func checkChange(input map[string]any) error {
 	return nil
 }
 
-func showSettings(_ context.Context, c *feature.Call, _ feature.None) (s SelfServiceSettings, err error) {
-	get := func(key, unset string) string {
-		value, _, failed := settings.Get(c.Engine.Store(), engine.OfServer, key)
-		err = engine.FirstError(err, failed)
-		return cmp.Or(value, unset)
+func showSettings(_ context.Context, c *feature.Call, _ feature.None) (SelfServiceSettings, error) {
+	records, err := settings.List(c.Engine.Store(), engine.OfServer)
+	if err != nil {
+		return SelfServiceSettings{}, err
 	}
-	s = SelfServiceSettings{get(ruleRename, everyone), get(ruleDeleteAccount, everyone), get(ruleDeleteMessages, everyone), get(mailDomains, ""), get(accounts.RuleChooseName, everyone)}
-	return s, err
+	stored := map[string]string{}
+	for _, r := range records {
+		stored[r.Key] = r.Value
+	}
+	return SelfServiceSettings{
+		Rename:         shownRule(stored[ruleRename]),
+		DeleteAccount:  shownRule(stored[ruleDeleteAccount]),
+		DeleteMessages: shownRule(stored[ruleDeleteMessages]),
+		ChooseName:     shownRule(stored[ruleChooseName]),
+		MailDomains:    stored[mailDomains],
+	}, nil
+}
+
+// shownRule returns the word that describes a stored value for members and guests.
+func shownRule(stored string) string {
+	switch stored {
+	case "", everyone, string(engine.ForAllButNewcomers):
+		return everyone
+	case "members", string(engine.ForMembers):
+		return "members"
+	case "local":
+		return stored
+	}
+	return "nobody"
 }
 
 func changeSettings(ctx context.Context, c *feature.Call, in SelfServiceChange) (SelfServiceSettings, error) {
@@ -82,7 +106,7 @@ func changeSettings(ctx context.Context, c *feature.Call, in SelfServiceChange) 
 			return settings.Set(u, engine.OfServer, key, value)
 		}
 		return engine.FirstError(set(ruleRename, in.Rename, parseRule), set(ruleDeleteAccount, in.DeleteAccount, parseRule),
-			set(ruleDeleteMessages, in.DeleteMessages, parseRule), set(mailDomains, in.MailDomains, parseDomains), set(accounts.RuleChooseName, in.ChooseName, parseRule))
+			set(ruleDeleteMessages, in.DeleteMessages, parseRule), set(mailDomains, in.MailDomains, parseDomains), set(ruleChooseName, in.ChooseName, parseRule))
 	})
 	if err != nil {
 		return SelfServiceSettings{}, err
@@ -114,20 +138,23 @@ func parseDomains(key, typed string) (string, error) {
 	return strings.Join(domains, ","), nil
 }
 
-func allow(c *feature.Call, rule string) error {
-	return accounts.CheckRule(c.Engine.Store(), c.Who.User, rule)
+func allow(c *feature.Call, p engine.Permission) error {
+	return c.Engine.May(c.Engine.Store(), c.Who, p)
 }
 
-// forbidden lists the rules that exclude the caller.
-func forbidden(c *feature.Call) (rules []string, _ error) {
-	for _, rule := range []string{ruleRename, ruleDeleteAccount, ruleDeleteMessages, accounts.RuleChooseName} {
-		if err := allow(c, rule); errors.Is(err, accounts.ErrRule) || rule == ruleRename && c.Engine.IsGuest(c.Who.User) {
-			rules = append(rules, rule)
-		} else if err != nil {
+// forbidden lists the permissions about their account that the caller lacks.
+func forbidden(c *feature.Call) ([]string, error) {
+	var names []string
+	for _, p := range []engine.Permission{engine.PermitRename, engine.PermitDeleteAccount, engine.PermitDeleteMessages, engine.PermitChooseName} {
+		permitted, err := c.Engine.Has(c.Engine.Store(), c.Who, p)
+		if err != nil {
 			return nil, err
 		}
+		if !permitted {
+			names = append(names, string(p))
+		}
 	}
-	return rules, nil
+	return names, nil
 }
 
 func allowedDomains(in engine.Reader) ([]string, error) {

@@ -21,9 +21,6 @@ const (
 
 var renames = engine.RecordType[[]engine.Time]{Name: "user.renames", Owner: lifecycle.User, Personal: true} // oldest first
 
-// A conflict would tell a guest which names exist.
-var errGuestName = &engine.Error{Code: engine.CodeForbidden, Message: "guests cannot change their username: ask an administrator"}
-
 // NewUsername is a new username.
 type NewUsername struct {
 	Username string `json:"username" schema:"Name"`
@@ -31,12 +28,12 @@ type NewUsername struct {
 
 func rename(ctx context.Context, c *feature.Call, in NewUsername) (_ engine.User, err error) {
 	name, user := engine.NormalName(in.Username), c.Who.User
-	if err := engine.FirstError(mayChange(c), allow(c, ruleRename), engine.CheckUsername(name)); err != nil {
+	if err := engine.FirstError(mayChange(c), allow(c, engine.PermitRename), engine.CheckUsername(name)); err != nil {
 		return engine.User{}, err
 	}
 	before, err := c.Engine.Store().User(user)
-	if err != nil || before.Role == engine.RoleGuest {
-		return engine.User{}, engine.FirstError(err, errGuestName)
+	if err != nil {
+		return engine.User{}, err
 	}
 	ctx = engine.Auditing(ctx, c.Who, engine.AuditEntry{User: user, Details: formernames.Details(before.Username, name)})
 	c.Receipt, err = c.Engine.Write(ctx, func(b *engine.Batch) error {

@@ -17,6 +17,8 @@ var customTypes = map[reflect.Type]string{
 	reflect.TypeFor[engine.Code]():        "Code",
 	reflect.TypeFor[engine.Durability]():  "Durability",
 	reflect.TypeFor[engine.RightName]():   "Right",
+	reflect.TypeFor[engine.Permission]():  "Permission",
+	reflect.TypeFor[engine.LeastRank]():   "LeastRank",
 	reflect.TypeFor[engine.Status]():      "type=string,enum=online|away|busy|offline",
 	reflect.TypeFor[engine.StreamState](): "type=string,enum=open|finished|interrupted",
 	reflect.TypeFor[engine.AppData]():     "",
@@ -52,6 +54,11 @@ var scalars = map[string]Schema{
 	"RoomRole": {Type: stringType, Description: "A user's role in a room; empty if they are not a member",
 		Enum: []string{"owner", "moderator", "member", ""}},
 
+	"Permission": {Type: stringType, Description: "A row of the table of who may do what; see docs/run/policy.md. Later versions may add some", Enum: permissionNames()},
+	"LeastRank": {Type: stringType,
+		Description: "A rank, with those above it. except_newcomers includes guests. local is all but guests, unless they have used single sign-on",
+		Enum:        []string{"guest", "except_newcomers", "newcomer", "local", "member", "moderator", "admin", "nobody"}},
+
 	"Cursor":        {Type: stringType, Description: "Pass it as after for the next page; null at the end", MinLength: 1},
 	"SessionCursor": {Type: stringType, Description: "The position of a session. Opaque; valid on any node"},
 	"Position": {Type: stringType,
@@ -66,4 +73,12 @@ var scalars = map[string]Schema{
 	"Code": {Type: stringType, Description: "Stable, for programs. protocol_error comes before a close with 4002",
 		Enum: []string{"invalid_json", "invalid_field", "unauthorized", "forbidden", "not_found", "conflict", "too_large",
 			"rate_limited", "not_caught_up", "unavailable", "internal", "protocol_error"}},
+}
+
+func permissionNames() []string {
+	var names []string
+	for _, p := range engine.Permissions() {
+		names = append(names, string(p))
+	}
+	return names
 }
