@@ -136,7 +136,7 @@ func TestAdministration(t *testing.T) {
 	ada.Until("be warned of an older node", `document.querySelector("main [role=status]")?.textContent.endsWith("Upgrade them: old")`)
 	ada.inspect("older-nodes")
 
-	administerSettings(ada, a, bob)
+	administerSettings(ada, a)
 	administerRooms(ada, a, bob, room)
 	bobsPage := administerReports(ada, n, a, bob, eve, room)
 	administerRoles(ada, bobsPage, a, bob, room)
@@ -182,27 +182,20 @@ func TestAdministration(t *testing.T) {
 	}
 }
 
-func administerSettings(ada *window, a, bob *caller) {
+func administerSettings(ada *window, a *caller) {
 	ada.section("Settings")
 	ada.upload("broken.png", []byte("no image"))
 	ada.Until("be told what to choose", `document.querySelector(".logo-field [role=alert]").textContent === %q && document.querySelector("[name=contact]")`, notAnImage)
 	a.call("PATCH", "/admin/community", map[string]string{"contact": "set elsewhere"}, nil)
 	ada.uploadImage("logo.png")
 	ada.Fill("name", "Bean Club")
-	ada.pickOption("create_rooms", "admins")
 	ada.Click("Save")
 	ada.Until("see name and logo", `document.title === "Bean Club" && document.querySelector("nav img.logo")`)
-	if bob.try("POST", "/rooms", map[string]string{"name": "mine"}, nil) == nil {
-		ada.T.Error("a member created a room although only administrators may")
-	}
-	// A second save does not repeat the first.
-	a.call("PATCH", "/admin/community", map[string]string{"create_rooms": "everyone"}, nil)
-	ada.pickOption("mention_everyone", "moderators")
 	ada.Fill("name", "!")
 	ada.Click("Save")
 	ada.Until("see the new name", `document.title.includes("!")`)
 	var saved map[string]any
-	if a.call("GET", "/admin/community", nil, &saved); saved["contact"] != "set elsewhere" || saved["create_rooms"] != "everyone" {
+	if a.call("GET", "/admin/community", nil, &saved); saved["contact"] != "set elsewhere" {
 		ada.T.Errorf("the form undid changes from elsewhere: %v", saved)
 	}
 	ada.inspect("settings")

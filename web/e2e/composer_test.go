@@ -202,6 +202,7 @@ func TestEmojiAndRules(t *testing.T) {
 		bob.call("POST", "/rooms", map[string]string{"name": "tea"}, &tea)
 		a.call("POST", "/rooms/tea/join", nil, nil)
 		a.call("PATCH", "/admin/community", map[string]string{"mention_everyone": "moderators"}, nil)
+		a.fillRoom(tea.ID, 20)
 		a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
 		bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
 		bob.call("PATCH", "/rooms/tea/rules", map[string]int{"slow_mode_s": 3600}, nil)
@@ -222,7 +223,7 @@ func TestEmojiAndRules(t *testing.T) {
 
 		ada.Type("@room :blo")
 		ada.Until("be offered it", images, "[data-testid=completion] li:first-child .custom-emoji", 1)
-		ada.Until("be told about @room", `document.querySelector("[data-testid=everyone-hint]")`)
+		ada.Until("be told about @room", `document.querySelector("[data-testid=mention-hint]")`)
 		ada.variants("completer")
 		ada.Run(tab)
 		ada.has("@room :blob: ")

@@ -497,6 +497,7 @@ export const words: Words = {
   noLongerPost: "لم يعد بإمكانك الكتابة في تلك المحادثة",
   findUnsent: (n: number) => plural(n, { one: "لم تُرسل رسالة. تجدها في «لاحقًا».", two: "لم تُرسل رسالتان. تجدهما في «لاحقًا».", few: "لم تُرسل # رسائل. تجدها في «لاحقًا».", other: "لم تُرسل # رسالة. تجدها في «لاحقًا»." }),
   tooManyFiles: (most) => `الحد الأقصى لعدد الملفات في الرسالة هو ${most}. أرسل الباقي في رسالة أخرى.`,
+  noUploads: "لا يمكنك رفع الملفات على هذا الخادم.",
   earlierPicture: "الصورة السابقة",
   laterPicture: "الصورة التالية",
   zoomIn: "تكبير",
@@ -675,7 +676,9 @@ export const words: Words = {
   callShortcuts: { microphone: "في المكالمة: الكتم أو إلغاؤه", talk: "في المكالمة: الضغط للتحدث، إن كان مفعّلًا", camera: "في المكالمة: الكاميرا", largeView: "في المكالمة: عرض كبير", hangUp: "مغادرة المكالمة" },
   keyNames: { ctrl: "Ctrl", shift: "Shift", space: "Space" },
   customEmoji: "مخصّصة",
-  cannotMentionEveryone: "يمكن للمشرفين فقط إشعار الجميع.",
+  mentionLimit: (n) => `يمكنك إشعار ${plural(n, { few: "# أشخاص", many: "# شخصًا", other: "# شخص" })} على الأكثر في الرسالة الواحدة.`,
+  cannotMentionEveryone: (name) => `لن تُشعر ${name} أحدًا.`,
+  tooManyMentions: "إذا شملت إشاراتك عددًا أكبر في هذه الغرفة، فلن تُشعر أحدًا.",
   slowModeWait: (time) => `الوضع البطيء: يمكنك الإرسال مجددًا بعد ${time}.`,
   notifications: "الإشعارات",
   notify: "إشعاري على هذا الجهاز",
@@ -898,6 +901,7 @@ export const words: Words = {
   blockedMessage: "رسالة من شخص حظرته.",
 
   refused: {
+    rank: "لا يُسمح لك بذلك على هذا الخادم. تواصل مع أحد المسؤولين.",
     required: "هذا الحقل مطلوب.",
     malformed: "الصيغة غير صحيحة.",
     too_long: "النص طويل جدًا.",

@@ -491,6 +491,7 @@ export const words: Words = {
   noLongerPost: "Du kannst in dieser Unterhaltung nicht mehr schreiben",
   findUnsent: (n: number) => plural(n, { one: "Eine Nachricht wurde nicht gesendet. Du findest sie unter „Später“.", other: "# Nachrichten wurden nicht gesendet. Du findest sie unter „Später“." }),
   tooManyFiles: (most) => `Du kannst bis zu ${most} Dateien anhängen. Sende die übrigen in einer weiteren Nachricht.`,
+  noUploads: "Du darfst auf diesem Server keine Dateien hochladen.",
   earlierPicture: "Vorheriges Bild",
   laterPicture: "Nächstes Bild",
   zoomIn: "Vergrößern",
@@ -669,7 +670,9 @@ export const words: Words = {
   callShortcuts: { microphone: "Im Anruf: Mikrofon an oder aus", talk: "Im Anruf: zum Sprechen drücken, falls aktiviert", camera: "Im Anruf: Kamera", largeView: "Im Anruf: große Ansicht", hangUp: "Anruf verlassen" },
   keyNames: { ctrl: "Strg", shift: "Umschalt", space: "Leertaste" },
   customEmoji: "Eigene Emojis",
-  cannotMentionEveryone: "Nur Moderatoren können alle benachrichtigen.",
+  mentionLimit: (n) => `Du kannst mit einer Nachricht höchstens ${n} Personen benachrichtigen.`,
+  cannotMentionEveryone: (name) => `${name} benachrichtigt niemanden.`,
+  tooManyMentions: "Erreichen deine Erwähnungen in diesem Raum mehr, benachrichtigen sie nicht.",
   slowModeWait: (time) => `Langsamer Modus: Du kannst in ${time} wieder senden.`,
   notifications: "Benachrichtigungen",
   notify: "Auf diesem Gerät benachrichtigen",
@@ -892,6 +895,7 @@ export const words: Words = {
   blockedMessage: "Nachricht einer blockierten Person.",
 
   refused: {
+    rank: "Das darfst du auf diesem Server nicht. Wende dich an die Administration.",
     required: "Dies ist ein Pflichtfeld.",
     malformed: "Ungültiges Format.",
     too_long: "Die Eingabe ist zu lang.",

@@ -17,6 +17,7 @@ export const enDialogs = {
   tooMany: "too many unsent messages",
   waitedLong: "it timed out after a day, but may have been delivered",
   tooManyFiles: (most: number) => `You can attach up to ${most} files. Send the rest in another message.`,
+  noUploads: "You can’t upload files on this server.",
   mayHaveLocation: (names: string, n: number) =>
     n === 1
       ? `${names} may still contain the location where it was taken. Anyone who can download it could see that location.`

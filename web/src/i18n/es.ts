@@ -491,6 +491,7 @@ export const words: Words = {
   noLongerPost: "ya no puedes escribir en esa conversación",
   findUnsent: (n: number) => plural(n, { one: "No se envió un mensaje. Está en «Más tarde».", other: "No se enviaron # mensajes. Están en «Más tarde»." }),
   tooManyFiles: (most) => `Puedes adjuntar hasta ${most} archivos. Envía el resto en otro mensaje.`,
+  noUploads: "No puedes subir archivos en este servidor.",
   earlierPicture: "Imagen anterior",
   laterPicture: "Imagen siguiente",
   zoomIn: "Acercar",
@@ -669,7 +670,9 @@ export const words: Words = {
   callShortcuts: { microphone: "En llamada: micrófono", talk: "En llamada: pulsar para hablar, si está activado", camera: "En llamada: cámara", largeView: "En llamada: vista ampliada", hangUp: "Salir de la llamada" },
   keyNames: { ctrl: "Ctrl", shift: "Mayús", space: "Espacio" },
   customEmoji: "Personalizados",
-  cannotMentionEveryone: "Solo los moderadores pueden notificar a todos.",
+  mentionLimit: (n) => `Puedes notificar como máximo a ${n} personas con un mensaje.`,
+  cannotMentionEveryone: (name) => `${name} no notificará a nadie.`,
+  tooManyMentions: "Si tus menciones llegan a más en esta sala, no notificarán.",
   slowModeWait: (time) => `Modo lento: podrás volver a enviar en ${time}.`,
   notifications: "Notificaciones",
   notify: "Avisarme en este dispositivo",
@@ -892,6 +895,7 @@ export const words: Words = {
   blockedMessage: "Mensaje de una persona bloqueada.",
 
   refused: {
+    rank: "No puedes hacer esto en este servidor. Consulta a la administración.",
     required: "Este campo es obligatorio.",
     malformed: "El formato no es válido.",
     too_long: "Es demasiado largo.",

@@ -491,6 +491,7 @@ export const words: Words = {
   noLongerPost: "vous ne pouvez plus écrire dans cette conversation",
   findUnsent: (n: number) => plural(n, { one: "Un message n’a pas été envoyé. Retrouvez-le dans «\u00a0Plus tard\u00a0».", other: "# messages n’ont pas été envoyés. Retrouvez-les dans «\u00a0Plus tard\u00a0»." }),
   tooManyFiles: (most) => `Vous pouvez joindre jusqu’à ${most} fichiers. Envoyez les autres dans un nouveau message.`,
+  noUploads: "Vous ne pouvez pas envoyer de fichiers sur ce serveur.",
   earlierPicture: "Image précédente",
   laterPicture: "Image suivante",
   zoomIn: "Zoom avant",
@@ -669,7 +670,9 @@ export const words: Words = {
   callShortcuts: { microphone: "Micro pendant un appel", talk: "Appuyer pour parler, si activé", camera: "Caméra pendant un appel", largeView: "Vue agrandie de l’appel", hangUp: "Quitter l’appel" },
   keyNames: { ctrl: "Ctrl", shift: "Maj", space: "Espace" },
   customEmoji: "Personnalisés",
-  cannotMentionEveryone: "Seuls les modérateurs peuvent notifier tout le salon.",
+  mentionLimit: (n) => `Vous pouvez notifier au plus ${n} personnes par message.`,
+  cannotMentionEveryone: (name) => `${name} ne notifiera personne.`,
+  tooManyMentions: "Si vos mentions en atteignent davantage dans ce salon, elles ne notifieront pas.",
   slowModeWait: (time) => `Mode lent\u00a0: prochain envoi dans ${time}.`,
   notifications: "Notifications",
   notify: "M’avertir sur cet appareil",
@@ -892,6 +895,7 @@ export const words: Words = {
   blockedMessage: "Message d’une personne bloquée.",
 
   refused: {
+    rank: "Vous n’y êtes pas autorisé sur ce serveur. Contactez l’administration.",
     required: "Ce champ est obligatoire.",
     malformed: "Format non valide.",
     too_long: "Ce texte est trop long.",

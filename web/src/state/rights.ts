@@ -8,7 +8,7 @@ import type { ChatStore } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 import { remember, remembered } from "../offline/local-storage.ts";
 
-export interface KnownRights extends Pick<Rights, "alone" | "members_manage" | "app_mode" | "external_session" | "factor_missing" | "factor_due"> {
+export interface KnownRights extends Pick<Rights, "alone" | "mention_limit" | "no_uploads" | "members_manage" | "app_mode" | "external_session" | "factor_missing" | "factor_due"> {
   rights: Right[];
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;
@@ -51,7 +51,9 @@ export const isAppMode = (): boolean => knownRights.value[""]?.app_mode === true
 /** A guest sees only their own rooms, and the members of those. */
 export const isGuest = (): boolean => store?.me.value?.role === "guest";
 
-/** An app can turn direct rooms off. */
+export const mayUpload = (): boolean => !knownRights.value[""]?.no_uploads;
+
+/** Whether the user may start direct rooms. */
 export const mayOpenDirect = (): boolean => !knownRights.value[""]?.no_direct_rooms;
 
 /** Returns the time, by `Date.now`, until which slow mode made the user wait when the rights were loaded. */

@@ -8,6 +8,7 @@ import { people } from "../../src/features/composer/choices.ts";
 import { MemberFinder } from "../../src/features/composer/mentions.ts";
 import { countdown } from "../../src/features/composer/slow-mode.ts";
 import type { Chat } from "../../src/state/chat.ts";
+import { groups } from "../../src/state/groups.ts";
 import { knownRights } from "../../src/state/rights.ts";
 import { draw } from "./draw.tsx";
 
@@ -84,12 +85,18 @@ test("a countdown has hours only if it needs them", () => {
   expect([7, 600, 21_600].map(countdown)).toEqual(["0:07", "10:00", "6:00:00"]);
 });
 
-test("without the right, @room is not offered and has a hint", async () => {
+test("mentions that will not notify have a hint", async () => {
   const offered = async (): Promise<number> => (await people(chat, "R", "ro", new MemberFinder(chat, "R"))).length;
-  await type("`@room` @rooms");
-  expect([await offered(), hint("everyone-hint")]).toEqual([0, undefined]);
+  const resize = (members: number) => act(() => chat.store.rooms.set(room({ name: "general", members })));
+  await act(() => void (knownRights.value = { R: { rights: ["post"], mention_limit: 5 } }));
+  groups.known.value = [{ id: "G", name: "mods", size: 4 }];
+  await resize(7);
+  await type(`\`@room\` @rooms @mods @mods @${me.username}`);
+  expect([await offered(), hint("mention-hint")]).toEqual([0, undefined]);
+  await type("@mods @ann @eve");
+  expect(hint("mention-hint")).toBe("You can notify at most 5 people with one message. If your mentions reach more in this room, they won’t notify.");
   await type("hi @channel");
-  expect(hint("everyone-hint")).toContain("Only moderators");
-  await grant(["mention_everyone"]);
-  expect([await offered(), hint("everyone-hint")]).toEqual([1, undefined]);
+  expect(hint("mention-hint")).toMatch(/@channel. won’t notify anyone.$/);
+  await resize(6);
+  expect([await offered(), hint("mention-hint")]).toEqual([1, undefined]);
 });

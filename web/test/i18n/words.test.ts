@@ -24,8 +24,8 @@ test.each([
 const files = sources(".ts").flatMap(([path]) => /^i18n\/(\w\w)\.ts$/.exec(path)?.[1] ?? []);
 const others = files.filter((name) => name !== "en");
 
-// The codes of fields that people fill in (engine/validate.go), and of a wrong password.
-const refused = ["malformed", "required", "taken", "too_long", "too_short", "unauthorized", "unknown", "wrong"];
+// The codes of fields that people fill in (engine/validate.go), of a wrong password, and of a rank that is too low.
+const refused = ["malformed", "rank", "required", "taken", "too_long", "too_short", "unauthorized", "unknown", "wrong"];
 
 afterEach(() => vi.resetModules());
 

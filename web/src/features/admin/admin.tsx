@@ -27,6 +27,7 @@ import { OlderNodes } from "./older-nodes.tsx";
 import { useOpenReports } from "./open-reports.ts";
 import { Overview } from "./overview.tsx";
 import { People } from "./people.tsx";
+import { Permissions } from "./permissions.tsx";
 import { Reports } from "./reports.tsx";
 import { Retention } from "./retention.tsx";
 import { Rooms } from "./rooms.tsx";
@@ -49,6 +50,7 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   webhooks: Webhooks,
   calls: Calls,
   emoji: Emoji,
+  permissions: Permissions,
   retention: Retention,
   audit: Audit,
   server: Server,
@@ -57,7 +59,7 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
 
 /** The navigation, below the overview. */
 const groups: Record<Group, Section[]> = {
-  community: ["settings", "rooms", "emoji"],
+  community: ["settings", "permissions", "rooms", "emoji"],
   accounts: ["people", "groups", "invitations"],
   moderation: ["reports", "bans", "audit"],
   integrations: ["bots", "webhooks", "calls"],
@@ -74,7 +76,7 @@ function allowedSections(): Section[] {
 }
 
 /** The sections that set what older nodes do not support. */
-const versioned: Section[] = ["people", "invitations", "bots", "settings"];
+const versioned: Section[] = ["people", "invitations", "bots", "settings", "permissions"];
 
 /** Returns the area's component once its words and styles have loaded. */
 export async function load(): Promise<FunctionComponent<{ section: string }>> {

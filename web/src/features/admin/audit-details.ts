@@ -7,6 +7,7 @@ import { isolated } from "../../text/isolate.ts";
 import { briefTime } from "../../text/brief-time.ts";
 import { keepText } from "../retention/form.tsx";
 import { duration, number } from "./format.ts";
+import { permissionLabel, rankLabel } from "./permission-labels.ts";
 
 type Entry = Pick<AuditEntry, "action" | "details" | "object">;
 type Texts = Readonly<Record<string, string>>;
@@ -63,6 +64,7 @@ const labels = (): Texts => ({
 
 /** Returns a text for each field. The log has no value for some, and says only that they changed. */
 export function detailsOf({ action, details = {} }: Entry): string[] {
+  if (action === "set_permission") return [`${permissionLabel(String(details["permission"]))}: ${rankLabel(String(details["least_rank"]))}`];
   const changes = action.startsWith("change_") || action === "set_room_rules" || action.endsWith("_retention");
   const known: Texts = action === "change_self_service" ? words.selfService : labels();
   return Object.entries(details).flatMap(([field, raw]) => {

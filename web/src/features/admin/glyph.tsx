@@ -20,6 +20,7 @@ const paths = {
   emoji: `${ring}M8.5 14.5c1.8 2.3 5.2 2.3 7 0M9 9.5v.5M15 9.5v.5`,
   retention: `${ring}M12 7.5V12l3 2`,
   audit: "M6 3.5h12v17H6zM9 8h6M9 12h6M9 16h3",
+  permissions: "M3.5 7l2 2L9 5.5M13 7.5h7.5M4 14.5l4.5 4.5M8.5 14.5 4 19M13 17h7.5",
   settings: "M4 7h9M19 7h1M4 17h2M12 17h8M16 4.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5zM9 14.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5z",
   node: "M4 5h16v6H4zM4 13h16v6H4zM7.5 8h.5M7.5 16h.5",
   key: "M8 11a4 4 0 1 1 0 8 4 4 0 0 1 0-8zM11 12l8-8M16 7l3 3",

@@ -8,14 +8,10 @@ import { change, changedValues, get, valuesOf } from "./actions.tsx";
 const path = "/admin/self-service";
 
 function fieldsOf(s: SelfServiceSettings): Field[] {
-  const options = [["everyone", words.everyone], ["members", words.allButGuests], ["local", words.localMembers], ["nobody", words.nobody]] as const;
-  return [
-    ...(["rename", "choose_name", "delete_account", "delete_messages"] as const).map((name) => ({ name, label: words.selfService[name], value: s[name] ?? "everyone", options })),
-    { name: "mail_domains", label: words.selfService.mail_domains, hint: words.mailDomainsHint, value: s.mail_domains },
-  ];
+  return [{ name: "mail_domains", label: words.selfService.mail_domains, hint: words.mailDomainsHint, value: s.mail_domains }];
 }
 
-/** Adds to a form what people may change about their own accounts. `save` returns the form's other values. */
+/** Adds to a form the domains of the addresses that people may add. `save` returns the form's other values. */
 export function useSelfService(): { fields: Field[]; save: (values: Values) => Promise<Values> } {
   const stored = useSignal<SelfServiceSettings | null>(null);
   useEffect(() => void get<SelfServiceSettings>(path).then((s) => (stored.value = s), () => undefined), []); // after a failure the form works without these settings

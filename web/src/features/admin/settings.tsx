@@ -69,8 +69,6 @@ function fieldsOf(s: CommunitySettings & WelcomeSettings, now: Values = {}): Fie
     nameField(s.name),
     colorField(s.color, now["color"]),
     { name: "contact", label: words.contact, hint: words.contactHint, value: s.contact ?? "" },
-    { name: "create_rooms", label: words.whoCreatesRooms, value: s.create_rooms, options: [["everyone", words.everyone], ["admins", words.administrators]] },
-    { name: "mention_everyone", label: words.whoMentionsEveryone, value: s.mention_everyone, options: [["everyone", words.everyone], ["moderators", words.moderators]] },
     { name: "announce", label: words.announceNewcomers, type: "checkbox", value: String(s.announce) },
   ];
 }

@@ -6,7 +6,7 @@ import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { customEmoji } from "../../state/custom-emoji.ts";
 import { groups } from "../../state/groups.ts";
-import { can, knownRights } from "../../state/rights.ts";
+import { can } from "../../state/rights.ts";
 import { roomDirectory } from "../../state/room-directory.ts";
 import { roomName } from "../../state/room-text.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -14,16 +14,14 @@ import { matching, type Named } from "../../text/matching.ts";
 import type { Choice } from "../../ui/suggestions.tsx";
 import { loadLocalNames, localName } from "../emoji/local-names.ts";
 import { toned } from "../emoji/skin-tone.ts";
+import { mentionLimit } from "./mention-limit.ts";
 import type { MemberFinder } from "./mentions.ts";
 
 const most = 8;
 const mostEmoji = 6; // most names match many, and so many fit a phone without scrolling
 
-/** Until the rights are known, the page assumes the default. */
-export const mayMentionEveryone = (room: string): boolean => knownRights.value[room]?.rights.includes("mention_everyone") ?? true;
-
 export async function people(chat: Chat, room: string, typed: string, finder: MemberFinder): Promise<Choice[]> {
-  const [{ members }, teams] = await Promise.all([finder.find(typed), mayMentionEveryone(room) ? groups.loaded() : []]);
+  const [{ members }, teams] = await Promise.all([finder.find(typed), groups.loaded()]);
   const [first, second] = typed.split(" ");
   if (second?.length === 1 && members.some((m) => m.username === first)) return []; // "@bob k" is a whole message
   const inside = matching(members, typed, 2 * most);
@@ -44,7 +42,7 @@ export async function people(chat: Chat, room: string, typed: string, finder: Me
     if (name.startsWith(typed)) choices.splice(name === typed ? 0 : most - 1, 0, { key: id, sign: "", icon: "users", user: "", label: `@${name}`, note: words.people(size), text: `@${name} ` });
   }
   const everyone = ["room", "channel", "everyone"].find((name) => name.startsWith(typed));
-  if (!import.meta.env.WIDGET && everyone && mayMentionEveryone(room) && !chat.store.rooms.peek(room)?.direct) {
+  if (!import.meta.env.WIDGET && everyone && mentionLimit(chat, room) === Infinity && !chat.store.rooms.peek(room)?.direct) {
     const choice: Choice = { key: "@room", sign: "", icon: "users", user: "", label: words.everyone, note: `@${everyone}`, text: `@${everyone} ` };
     choices.splice(everyone === typed ? 0 : most, 0, choice);
   }

@@ -11,6 +11,7 @@ import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { mayUpload } from "../../state/rights.ts";
 import { isolated } from "../../text/isolate.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -196,7 +197,7 @@ export function Composer({ room, root, label, input, insertion, posted, edit }: 
       {help && assistant && <help.Suggestions id={list} completer={assistant.completer} take={assistant.take} />}
       {part && hasFiles && <part.UploadList files={new part.DraftFiles(chat, place)} />}
       <div class="composer-line">
-        <IconButton name="clip" label={words.attach} onClick={chooseFiles} />
+        {mayUpload() && <IconButton name="clip" label={words.attach} onClick={chooseFiles} />}
         <FileInput input={chooser} take={takeFiles} />
         <TextField input={input} assistant={assistant} list={list} label={label} testid="composer" text={draft.value} length={length.value} write={write} submit={() => void submit()} press={press} takeFiles={takeFiles} left={takeOver} />
         {help && assistant && <help.Tools assistant={assistant} take={takeFiles} post={postPoll} draft={!import.meta.env.WIDGET && { room, root, place, setDraft, hasFiles }} />}

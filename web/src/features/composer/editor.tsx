@@ -20,7 +20,7 @@ import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { Assistant } from "./assistant.ts";
 import { composers } from "./composers.ts";
 import css from "./editor.css?inline";
-import { CodeHint } from "./hints.tsx";
+import { CodeHint, MentionHint } from "./hints.tsx";
 import { lengthOf } from "./length.ts";
 import { Preview, previewShown } from "./preview.tsx";
 import { TextField } from "./text-field.tsx";
@@ -168,6 +168,9 @@ function Editor({ room, place, edit, docked, orphaned }: EditorProps & { edit: E
       </div>
       <Suggestions id={list} completer={assistant.completer} take={assistant.take} />
       <CodeHint text={edit.text} />
+      <div aria-live="polite">
+        <MentionHint room={room} text={edit.text} before={edit.base} />
+      </div>
       <p class="form-error" role="alert">{problem.value}</p>
       <div class="editor-buttons">
         <button type="button" onClick={cancel}>{words.cancel}</button>

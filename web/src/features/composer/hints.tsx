@@ -4,17 +4,16 @@ import type { Message } from "@klatch/client";
 import type { Signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
-import { mentionedNames } from "../../markdown/display-names.ts";
 import { isInCodeBlock } from "../../markdown/open-code.ts";
-import { groups } from "../../state/groups.ts";
+import { useChat } from "../../state/context.ts";
 import { everyoneNames } from "../../text/everyone.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { mac, onTouch } from "../../ui/keyboard.ts";
 import { lazy } from "../../ui/lazy.tsx";
 import { Answers } from "../bots/answers.tsx";
-import { mayMentionEveryone } from "./choices.ts";
 import { LateMentions, type LateMention } from "./late-mentions.tsx";
+import { mentionLimit, namesIn, reachOf } from "./mention-limit.ts";
 import { Preview, previewShown } from "./preview.tsx";
 import { countdown } from "./slow-mode.ts";
 
@@ -52,12 +51,7 @@ export function Hints({ room, place, text, wait, tick, sent, late }: HintsProps)
         {!import.meta.env.WIDGET && sent && <Outsiders key={sent.id} sent={sent} />}
         {late && <LateMentions late={late} />}
         <CodeHint text={text} />
-        {!mayMentionEveryone(room) && mentionsEveryone(text) && (
-          <p class="composer-hint" data-testid="everyone-hint">
-            <Icon name="users" />
-            {words.cannotMentionEveryone}
-          </p>
-        )}
+        <MentionHint room={room} text={text} />
       </div>
       {previewShown.value && <Preview room={room} text={text} />}
     </>
@@ -70,7 +64,19 @@ export function CodeHint({ text }: { text: string }) {
   return <p class="composer-hint" data-testid="code-hint">{words.openCode(isolated(mac ? "⌘↵" : `${words.keyNames.ctrl}+↵`))}</p>;
 }
 
-function mentionsEveryone(text: string): boolean {
-  if (!text.includes("@")) return false;
-  return mentionedNames(text).some((name) => groups.value.some((g) => g.name === name) || everyoneNames.includes(name));
+/** Says that mentions will not notify. `before` is the text that an edit replaces, whose mentions count too. */
+export function MentionHint({ room, text, before = "" }: { room: string; text: string; before?: string | undefined }) {
+  const chat = useChat();
+  const limit = mentionLimit(chat, room);
+  if (limit === Infinity) return null;
+  const names = namesIn(text);
+  const everyone = names.find((name) => everyoneNames.includes(name));
+  const tooMany = names.length > 0 && reachOf(chat, [...names, ...namesIn(before)]) > limit;
+  if (!everyone && !tooMany) return null;
+  return (
+    <p class="composer-hint" data-testid="mention-hint">
+      <Icon name="users" />
+      {[words.mentionLimit(limit), everyone && words.cannotMentionEveryone(isolated(`@${everyone}`)), tooMany && words.tooManyMentions].filter(Boolean).join(" ")}
+    </p>
+  );
 }

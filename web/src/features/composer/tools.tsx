@@ -6,6 +6,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { formats } from "../../markdown/formatting.ts";
 import { remember, remembered } from "../../offline/local-storage.ts";
 import { errorText } from "../../state/error-text.ts";
+import { mayUpload } from "../../state/rights.ts";
 import { openDialog } from "../../ui/dialog.tsx";
 import { onTouch } from "../../ui/keyboard.ts";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
@@ -49,8 +50,8 @@ export function Tools({ assistant, take, post, draft }: ToolsProps) {
   const createPoll = (): void => void (assistant.holdsBack() || openLazyDialog(() => import("../polls/new-poll.tsx"), ({ NewPoll }) => <NewPoll post={post} />));
   const record = (): void => void loadRecorder().then((m) => (recording.value = m), (e: unknown) => toast(errorText(e)));
   const items: (MenuItem | false)[] = [
-    onTouch.value && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
-    canRecord() && { icon: "microphone", label: words.recordVoice, run: record },
+    mayUpload() && onTouch.value && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
+    mayUpload() && canRecord() && { icon: "microphone", label: words.recordVoice, run: record },
     !import.meta.env.WIDGET && { icon: "poll", label: words.createPoll, run: createPoll },
     !import.meta.env.WIDGET && draft && { icon: "clock", label: words.scheduled.sendLater, run: () => (draft.hasFiles ? toast(words.scheduled.noFiles) : sendLater(draft)) },
     (import.meta.env.WIDGET || onTouch.value) && { icon: "format", label: words.formatting, run: toggleBar },

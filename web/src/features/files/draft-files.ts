@@ -6,6 +6,7 @@ import { OutboxFiles, type UnsentFile } from "@klatch/client/core";
 import { effect } from "@preact/signals";
 import { words } from "../../i18n/dialog-words.ts";
 import type { BaseChat } from "../../state/base-chat.ts";
+import { mayUpload } from "../../state/rights.ts";
 import { recordings, type Voice } from "../audio/voice.ts";
 
 const mostFiles = 20; // the server's limit for a message
@@ -52,6 +53,7 @@ export class DraftFiles {
   }
 
   add(chosen: readonly File[]): void {
+    if (!mayUpload()) return this.chat.report(words.noUploads);
     const had = this.all;
     if (had.length + chosen.length > mostFiles) this.chat.report(words.tooManyFiles(mostFiles));
     const added = chosen.slice(0, mostFiles - had.length).map((file) => ({ ...this.files.attach(file), voice: recordings.get(file) }));

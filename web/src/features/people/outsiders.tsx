@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { mentionedNames } from "../../markdown/display-names.ts";
 import { api } from "../../state/api.ts";
+import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { loadGroup } from "../../state/group-people.ts";
@@ -15,7 +16,7 @@ import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { IconButton } from "../../ui/lazy-icon.tsx";
 import { addStyles } from "../../ui/styles.ts";
-import { mayMentionEveryone } from "../composer/choices.ts";
+import { mentionLimit, reachOf } from "../composer/mention-limit.ts";
 import { addPeople } from "./add-people.ts";
 import css from "./outsiders.css?inline";
 
@@ -25,12 +26,13 @@ const maxLookups = 5;
 const maxPeople = 100;
 const maxNamed = 5;
 
-async function outsidersOf(m: Message): Promise<User[]> {
+async function outsidersOf(chat: Chat, m: Message): Promise<User[]> {
   const names = [...new Set(mentionedNames(m.body))];
   if (names.length === 0) return [];
   const mentioned = m.mentions ?? [];
   const teams = (await groups.loaded()).filter((g) => names.includes(g.name));
-  const reached = mayMentionEveryone(m.room) && !m.mention_count ? await Promise.all(teams.map(loadGroup)) : []; // with a count, `mentioned` is incomplete
+  if (reachOf(chat, names) > mentionLimit(chat, m.room)) return []; // the message may lack members too
+  const reached = !m.mention_count ? await Promise.all(teams.map(loadGroup)) : []; // with a count, `mentioned` is incomplete
   const ids = new Set([...reached.flatMap((g) => g.members), ...mentioned]);
   const known = ids.size > 0 ? (await api.request<PersonList>("GET", `/people?ids=${[...ids].slice(0, maxPeople).join()}`)).items : [];
   const others = names.filter((name) => !known.some((p) => p.user.username === name) && !teams.some((g) => g.name === name)).slice(0, maxLookups);
@@ -41,7 +43,7 @@ async function outsidersOf(m: Message): Promise<User[]> {
 export function Outsiders({ sent: m }: { sent: Message }) {
   const chat = useChat();
   const people = useSignal<User[]>([]);
-  useEffect(() => void outsidersOf(m).then((found) => (people.value = found), () => undefined), []);
+  useEffect(() => void outsidersOf(chat, m).then((found) => (people.value = found), () => undefined), []);
   if (people.value.length === 0) return null;
   const names = people.value.slice(0, maxNamed).map((u) => isolated(shownName(u)));
   if (people.value.length > maxNamed) names.push(words.andMore(people.value.length - maxNamed));

@@ -10,7 +10,7 @@ import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
 import { useGroupsOf } from "../../state/group-people.ts";
 import { MemberLists } from "../../state/member-lists.ts";
-import { isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { isAppMode, isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { isDeleted } from "../../state/user-names.ts";
@@ -114,7 +114,8 @@ function Actions({ chat, id, anchor, mention, user, active }: PersonProps & { us
   const more = (): void => openDialog(<MoreActions chat={chat} user={user} anchor={anchor} />);
   return (
     <div class="profile-actions">
-      {active && mayOpenDirect() && <button type="button" class="primary" onClick={() => void message().catch(report)}>{words.message}</button>}
+      {/* Outside of apps, the two may have a direct room already. Otherwise the server says why they cannot start one. */}
+      {active && (mayOpenDirect() || !isAppMode()) && <button type="button" class="primary" onClick={() => void message().catch(report)}>{words.message}</button>}
       {active && mention && <button type="button" onClick={call}>{words.mention}</button>}
       <IconButton name="more" label={words.moreAboutPerson} onClick={more} />
     </div>

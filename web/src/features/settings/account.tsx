@@ -21,15 +21,20 @@ interface Loaded {
   reload: () => Promise<void>;
 }
 
-/** Loads the account, and again when the user returns from their mail. Until then it is the likely one, so that little moves. */
+/** Loads the account, and again when the user returns from their mail or a permission changes. Until then it is the likely one, so that little moves. */
 export function useOwnAccount(): Loaded {
+  const { client } = useChat();
   const account = useSignal<OwnAccount>({ email: "", verified: false, managed: isAppMode() });
   const reload = async (): Promise<void> => void (account.value = await api.request<OwnAccount>("GET", "/me/account"));
   useEffect(() => {
     const load = (): void => void reload().catch(() => undefined); // offline: the list of sessions says so
     load();
     window.addEventListener("focus", load);
-    return () => window.removeEventListener("focus", load);
+    const stop = client.on("community_changed", load);
+    return () => {
+      window.removeEventListener("focus", load);
+      stop();
+    };
   }, []);
   return { account: account.value, reload };
 }

@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "نظرة عامة", reports: "البلاغات", people: "الأشخاص", rooms: "الغرف", groups: "المجموعات", server: "الخادم", invitations: "الدعوات", bans: "الحظر", bots: "الروبوتات والرموز", webhooks: "خطافات الويب", calls: "المكالمات", emoji: "الرموز التعبيرية", retention: "مدة الاحتفاظ", audit: "سجل التدقيق", settings: "الإعدادات" },
+  sections: { overview: "نظرة عامة", reports: "البلاغات", people: "الأشخاص", rooms: "الغرف", groups: "المجموعات", server: "الخادم", invitations: "الدعوات", bans: "الحظر", bots: "الروبوتات والرموز", webhooks: "خطافات الويب", calls: "المكالمات", permissions: "الصلاحيات", emoji: "الرموز التعبيرية", retention: "مدة الاحتفاظ", audit: "سجل التدقيق", settings: "الإعدادات" },
   sectionGroups: { accounts: "الحسابات", community: "المجتمع", moderation: "الإشراف", integrations: "التكاملات", system: "النظام" },
   backToChat: "العودة إلى الدردشة",
   demoted: "لم تعد مسؤولًا.",
@@ -398,6 +398,7 @@ export const words: AdminWords = {
     unpin_message: "إلغاء تثبيت رسالة",
     close_poll: "إغلاق استطلاع",
     remove_link_preview: "إزالة معاينة رابط",
+    set_permission: "تغيير صلاحية",
     change_self_service: "تغيير الخدمة الذاتية",
     set_link_previews: "ضبط معاينات الروابط",
     add_invite: "إنشاء دعوة",
@@ -492,5 +493,29 @@ export const words: AdminWords = {
   nobody: "لا أحد",
   resetFactors: "إعادة تعيين المصادقة الثنائية",
   resetFactorsText: "سيزيل هذا مفاتيح المرور وتطبيق المصادقة ورموز الاسترداد، ويسجّل خروج الشخص. تأكد من أن الطلب صادر عنه فعلًا.",
-  whoMentionsEveryone: "من يستطيع استخدام ‎@everyone",
+  whoMentionsEveryone: "من يستطيع إشعار عدد كبير من الأشخاص",
+  policy: {
+    text: "من يستطيع فعل ماذا على هذا الخادم. ويُطبَّق أيضًا دور الشخص في الغرفة.",
+    rows: {
+      invite: "من يستطيع دعوة أشخاص إلى الخادم",
+      add_members: "من يستطيع إضافة أشخاص إلى الغرف",
+      upload: "من يستطيع رفع الملفات",
+      start_direct: "من يستطيع بدء رسالة مباشرة",
+      edit_own: "من يستطيع تعديل رسائله",
+      delete_own: "من يستطيع حذف رسائله",
+    },
+    ranks: {
+      except_newcomers: "الجميع عدا الأعضاء الجدد",
+      member: "الجميع عدا الضيوف والأعضاء الجدد",
+      moderator: "المشرفون والمسؤولون",
+    },
+    hints: {
+      add_members: "يجب أن يسمح دوره في الغرفة بذلك أيضًا.",
+      upload: "لا يشمل ذلك صور الملف الشخصي.",
+      start_direct: "يستطيع الجميع الرد إذا بدأها شخص آخر.",
+      notify_many: "يصل الآخرون إلى 20 شخصًا على الأكثر في الرسالة الواحدة، والأعضاء الجدد إلى 5. تُحسب الأسماء والمجموعات و\u2066@room\u2069 بالطريقة نفسها. يُعدّ مشرفو الغرفة مشرفين فيها.",
+    },
+    raised: "يقصر وضع التطبيق ذلك على المسؤولين.",
+    asDefault: (rank) => `${rank} (افتراضي)`,
+  },
 };

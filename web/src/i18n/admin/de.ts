@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "Übersicht", reports: "Meldungen", people: "Personen", rooms: "Räume", groups: "Gruppen", server: "Server", invitations: "Einladungen", bans: "Sperren", bots: "Bots und Tokens", webhooks: "Webhooks", calls: "Anrufe", emoji: "Emojis", retention: "Aufbewahrung", audit: "Audit-Protokoll", settings: "Einstellungen" },
+  sections: { overview: "Übersicht", reports: "Meldungen", people: "Personen", rooms: "Räume", groups: "Gruppen", server: "Server", invitations: "Einladungen", bans: "Sperren", bots: "Bots und Tokens", webhooks: "Webhooks", calls: "Anrufe", permissions: "Berechtigungen", emoji: "Emojis", retention: "Aufbewahrung", audit: "Audit-Protokoll", settings: "Einstellungen" },
   sectionGroups: { accounts: "Konten", community: "Community", moderation: "Moderation", integrations: "Integrationen", system: "System" },
   backToChat: "Zurück zum Chat",
   demoted: "Du bist kein Administrator mehr.",
@@ -398,6 +398,7 @@ export const words: AdminWords = {
     unpin_message: "Nachricht gelöst",
     close_poll: "Umfrage beendet",
     remove_link_preview: "Linkvorschau entfernt",
+    set_permission: "Berechtigung geändert",
     change_self_service: "Selbstverwaltung geändert",
     set_link_previews: "Linkvorschauen umgestellt",
     add_invite: "Einladung erstellt",
@@ -492,5 +493,29 @@ export const words: AdminWords = {
   nobody: "Niemand",
   resetFactors: "Zweite Faktoren zurücksetzen",
   resetFactorsText: "Das entfernt Passkeys, Authenticator-App und Wiederherstellungscodes und meldet die Person ab. Vergewissere dich, dass die Bitte wirklich von ihr stammt.",
-  whoMentionsEveryone: "Wer @everyone verwenden darf",
+  whoMentionsEveryone: "Wer viele Personen benachrichtigen darf",
+  policy: {
+    text: "Wer auf diesem Server was darf. Zusätzlich gilt die Rolle im jeweiligen Raum.",
+    rows: {
+      invite: "Wer Personen auf den Server einladen darf",
+      add_members: "Wer Personen zu Räumen hinzufügen darf",
+      upload: "Wer Dateien hochladen darf",
+      start_direct: "Wer Direktnachrichten beginnen darf",
+      edit_own: "Wer eigene Nachrichten bearbeiten darf",
+      delete_own: "Wer eigene Nachrichten löschen darf",
+    },
+    ranks: {
+      except_newcomers: "Alle außer Neulingen",
+      member: "Alle außer Gästen und Neulingen",
+      moderator: "Moderatoren und Administratoren",
+    },
+    hints: {
+      add_members: "Auch die Rolle im Raum muss es erlauben.",
+      upload: "Profilbilder zählen nicht dazu.",
+      start_direct: "Antworten dürfen alle, wenn jemand anderes begonnen hat.",
+      notify_many: "Die anderen erreichen mit einer Nachricht höchstens 20 Personen, Neulinge 5. Namen, Gruppen und @room zählen gleich. Moderatoren eines Raums gelten dort als Moderatoren.",
+    },
+    raised: "Im App-Modus dürfen das nur Administratoren.",
+    asDefault: (rank) => `${rank} (Standard)`,
+  },
 };

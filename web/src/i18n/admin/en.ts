@@ -1,7 +1,7 @@
 // The words of the administration area and of the setup, in English.
 
 export const en = {
-  sections: { overview: "Overview", reports: "Reports", people: "People", rooms: "Rooms", groups: "Groups", server: "Server", invitations: "Invitations", bans: "Bans", bots: "Bots and tokens", webhooks: "Webhooks", calls: "Calls", emoji: "Emoji", retention: "Retention", audit: "Audit log", settings: "Settings" },
+  sections: { overview: "Overview", reports: "Reports", people: "People", rooms: "Rooms", groups: "Groups", server: "Server", invitations: "Invitations", bans: "Bans", bots: "Bots and tokens", webhooks: "Webhooks", calls: "Calls", permissions: "Permissions", emoji: "Emoji", retention: "Retention", audit: "Audit log", settings: "Settings" },
   sectionGroups: { accounts: "Accounts", community: "Community", moderation: "Moderation", integrations: "Integrations", system: "System" },
   backToChat: "Back to chat",
   demoted: "You’re no longer an administrator.",
@@ -396,6 +396,7 @@ export const en = {
     unpin_message: "Message unpinned",
     close_poll: "Poll closed",
     remove_link_preview: "Link preview removed",
+    set_permission: "Permission changed",
     change_self_service: "Self-service changed",
     set_link_previews: "Link previews switched",
     add_invite: "Invitation created",
@@ -490,7 +491,31 @@ export const en = {
   nobody: "Nobody",
   resetFactors: "Reset second factors",
   resetFactorsText: "This removes their passkeys, authenticator app and recovery codes, and signs them out. Make sure the request really came from them.",
-  whoMentionsEveryone: "Who can use @everyone",
+  whoMentionsEveryone: "Who can notify many people",
+  policy: {
+    text: "Who can do what on this server. A person’s role in a room applies in addition.",
+    rows: {
+      invite: "Who can invite people to the server",
+      add_members: "Who can add people to rooms",
+      upload: "Who can upload files",
+      start_direct: "Who can start a direct message",
+      edit_own: "Who can edit their messages",
+      delete_own: "Who can delete their messages",
+    },
+    ranks: {
+      except_newcomers: "Everyone but newcomers",
+      member: "Everyone but guests and newcomers",
+      moderator: "Moderators and administrators",
+    },
+    hints: {
+      add_members: "Their role in the room must allow it too.",
+      upload: "Profile pictures don’t count.",
+      start_direct: "Everyone can reply when somebody else has started one.",
+      notify_many: "The others reach at most 20 people with a message, and newcomers 5. Names, groups and @room count alike. A room’s own moderators count as moderators.",
+    },
+    raised: "App mode reserves this for administrators.",
+    asDefault: (rank: string) => `${rank} (default)`,
+  },
 };
 
 export type AdminWords = typeof en;

@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "Resumen", reports: "Denuncias", people: "Personas", rooms: "Salas", groups: "Grupos", server: "Servidor", invitations: "Invitaciones", bans: "Vetos", bots: "Bots y tokens", webhooks: "Webhooks", calls: "Llamadas", emoji: "Emojis", retention: "Retención", audit: "Registro de auditoría", settings: "Ajustes" },
+  sections: { overview: "Resumen", reports: "Denuncias", people: "Personas", rooms: "Salas", groups: "Grupos", server: "Servidor", invitations: "Invitaciones", bans: "Vetos", bots: "Bots y tokens", webhooks: "Webhooks", calls: "Llamadas", permissions: "Permisos", emoji: "Emojis", retention: "Retención", audit: "Registro de auditoría", settings: "Ajustes" },
   sectionGroups: { accounts: "Cuentas", community: "Comunidad", moderation: "Moderación", integrations: "Integraciones", system: "Sistema" },
   backToChat: "Volver al chat",
   demoted: "Ya no eres administrador.",
@@ -398,6 +398,7 @@ export const words: AdminWords = {
     unpin_message: "Mensaje desfijado",
     close_poll: "Encuesta cerrada",
     remove_link_preview: "Vista previa quitada",
+    set_permission: "Permiso cambiado",
     change_self_service: "Autogestión cambiada",
     set_link_previews: "Vistas previas configuradas",
     add_invite: "Invitación creada",
@@ -492,5 +493,29 @@ export const words: AdminWords = {
   nobody: "Nadie",
   resetFactors: "Restablecer segundos factores",
   resetFactorsText: "Se quitan sus llaves de acceso, su aplicación y sus códigos de recuperación, y se cierran sus sesiones. Asegúrate de que la petición es realmente suya.",
-  whoMentionsEveryone: "Quién puede usar @everyone",
+  whoMentionsEveryone: "Quién puede notificar a muchas personas",
+  policy: {
+    text: "Quién puede hacer qué en este servidor. Además se aplica el rol de cada persona en la sala.",
+    rows: {
+      invite: "Quién puede invitar a personas al servidor",
+      add_members: "Quién puede añadir personas a las salas",
+      upload: "Quién puede subir archivos",
+      start_direct: "Quién puede iniciar un mensaje directo",
+      edit_own: "Quién puede editar sus mensajes",
+      delete_own: "Quién puede eliminar sus mensajes",
+    },
+    ranks: {
+      except_newcomers: "Todos salvo los recién llegados",
+      member: "Todos salvo invitados y recién llegados",
+      moderator: "Moderadores y administradores",
+    },
+    hints: {
+      add_members: "Su rol en la sala también debe permitirlo.",
+      upload: "Las fotos de perfil no cuentan.",
+      start_direct: "Todos pueden responder si lo ha iniciado otra persona.",
+      notify_many: "Los demás llegan como máximo a 20 personas con un mensaje, y los recién llegados a 5. Los nombres, los grupos y @room cuentan igual. Los moderadores de una sala cuentan en ella como moderadores.",
+    },
+    raised: "El modo de aplicación lo reserva a los administradores.",
+    asDefault: (rank) => `${rank} (predeterminado)`,
+  },
 };

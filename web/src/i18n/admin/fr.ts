@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "Vue d’ensemble", reports: "Signalements", people: "Personnes", rooms: "Salons", groups: "Groupes", server: "Serveur", invitations: "Invitations", bans: "Bannissements", bots: "Bots et jetons", webhooks: "Webhooks", calls: "Appels", emoji: "Émojis", retention: "Conservation", audit: "Journal d’audit", settings: "Paramètres" },
+  sections: { overview: "Vue d’ensemble", reports: "Signalements", people: "Personnes", rooms: "Salons", groups: "Groupes", server: "Serveur", invitations: "Invitations", bans: "Bannissements", bots: "Bots et jetons", webhooks: "Webhooks", calls: "Appels", permissions: "Autorisations", emoji: "Émojis", retention: "Conservation", audit: "Journal d’audit", settings: "Paramètres" },
   sectionGroups: { accounts: "Comptes", community: "Communauté", moderation: "Modération", integrations: "Intégrations", system: "Système" },
   backToChat: "Retour au chat",
   demoted: "Vous n’êtes plus administrateur.",
@@ -398,6 +398,7 @@ export const words: AdminWords = {
     unpin_message: "Message désépinglé",
     close_poll: "Sondage clos",
     remove_link_preview: "Aperçu de lien retiré",
+    set_permission: "Autorisation modifiée",
     change_self_service: "Libre-service modifié",
     set_link_previews: "Aperçus de liens configurés",
     add_invite: "Invitation créée",
@@ -492,5 +493,29 @@ export const words: AdminWords = {
   nobody: "Personne",
   resetFactors: "Réinitialiser les seconds facteurs",
   resetFactorsText: "Ses clés d’accès, son application et ses codes de récupération seront supprimés, et ses sessions fermées. Vérifiez que la demande vient bien de cette personne.",
-  whoMentionsEveryone: "Qui peut utiliser @everyone",
+  whoMentionsEveryone: "Qui peut notifier de nombreuses personnes",
+  policy: {
+    text: "Qui peut faire quoi sur ce serveur. Le rôle de chacun dans un salon s’applique en plus.",
+    rows: {
+      invite: "Qui peut inviter des personnes sur le serveur",
+      add_members: "Qui peut ajouter des personnes aux salons",
+      upload: "Qui peut envoyer des fichiers",
+      start_direct: "Qui peut commencer un message direct",
+      edit_own: "Qui peut modifier ses messages",
+      delete_own: "Qui peut supprimer ses messages",
+    },
+    ranks: {
+      except_newcomers: "Tout le monde sauf les nouveaux",
+      member: "Tout le monde sauf invités et nouveaux",
+      moderator: "Modérateurs et administrateurs",
+    },
+    hints: {
+      add_members: "Leur rôle dans le salon doit aussi le permettre.",
+      upload: "Les photos de profil ne comptent pas.",
+      start_direct: "Tout le monde peut répondre si une autre personne l’a commencé.",
+      notify_many: "Les autres atteignent au plus 20 personnes par message, et les nouveaux 5. Les noms, les groupes et @room comptent de la même façon. Les modérateurs d’un salon y comptent comme modérateurs.",
+    },
+    raised: "Le mode application réserve cela aux administrateurs.",
+    asDefault: (rank) => `${rank} (par défaut)`,
+  },
 };
