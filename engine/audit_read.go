@@ -1,6 +1,10 @@
 package engine
 
-import "encoding/hex"
+import (
+	"encoding/hex"
+	"errors"
+	"strings"
+)
 
 // AuditEntries lists entries of the audit log, newest first. It checks no rights.
 func (e *Engine) AuditEntries(after ID, limit int) (entries []AuditEntry, next ID, err error) {
@@ -25,12 +29,15 @@ func (e *Engine) AuditEntries(after ID, limit int) (entries []AuditEntry, next I
 		if err := addAuditTexts(e, &entry, records[i].Key); err != nil {
 			return nil, ID{}, err
 		}
+		if err := addAuditInvitation(e, &entry); err != nil {
+			return nil, ID{}, err
+		}
 		entries = append(entries, entry)
 	}
 	return entries, ID{}, err
 }
 
-// addAuditTexts completes an entry from its room and its user, unless they are deleted.
+// addAuditTexts completes an entry from its room and its user. Their texts end with them.
 func addAuditTexts(e *Engine, entry *AuditEntry, key string) (err error) {
 	for _, field := range ownedDetails {
 		if text, ok := entry.Details[field]; ok && text == "" && err == nil {
@@ -40,7 +47,56 @@ func addAuditTexts(e *Engine, entry *AuditEntry, key string) (err error) {
 	if err != nil || entry.Room.IsZero() {
 		return err
 	}
+	return addAuditRoom(e, entry)
+}
+
+// addAuditInvitation adds the note of an entry's invitation. The entry has no copy, because a note often names a person.
+func addAuditInvitation(e *Engine, entry *AuditEntry) error {
+	id, err := ParseID(entry.Object)
+	if err != nil || !strings.HasSuffix(entry.Action, "_invite") {
+		return nil
+	}
+	invitation, err := e.store.Invitation(id)
+	if err != nil || invitation.Note == "" {
+		return IgnoreNotFound(err)
+	}
+	entry.Complete(AuditEntry{Details: map[string]string{"note": invitation.Note}})
+	return nil
+}
+
+// addAuditRoom adds the name and the kind of an entry's room, unless it has not reached this node.
+func addAuditRoom(e *Engine, entry *AuditEntry) error {
 	room, err := e.store.Room(entry.Room)
+	if errors.Is(err, ErrNotFound) {
+		return addDeletedAuditRoom(e, entry)
+	}
+	if err != nil {
+		return err
+	}
 	entry.RoomName = room.Name
-	return IgnoreNotFound(err)
+	entry.RoomKind = auditRoomKind(room)
+	return nil
+}
+
+func addDeletedAuditRoom(e *Engine, entry *AuditEntry) error {
+	state, err := e.store.RoomState(entry.Room)
+	if err != nil {
+		return IgnoreNotFound(err)
+	}
+	entry.RoomDeleted = true
+	entry.RoomKind = auditRoomKind(Room{Private: state.Private, Direct: state.Name == ""})
+	if state.Name != ErasedName(state.Name) {
+		entry.RoomName = state.Name
+	}
+	return nil
+}
+
+func auditRoomKind(r Room) string {
+	switch {
+	case r.Direct:
+		return AuditDirectRoom
+	case r.Private:
+		return AuditPrivateRoom
+	}
+	return AuditPublicRoom
 }

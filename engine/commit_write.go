@@ -25,7 +25,7 @@ func (e *Engine) Write(ctx context.Context, prepare func(*Batch) error) (Receipt
 // WriteSized is write for events that contain more than a few bytes.
 func (e *Engine) WriteSized(ctx context.Context, size int, prepare func(*Batch) error) (Receipt, error) {
 	if a := auditOf(ctx); a != nil {
-		prepare = a.around(e, prepare)
+		return a.write(ctx, e, size, a.around(e, prepare))
 	}
 	return e.await(ctx, write{size: size, revoking: isRevoking(ctx), prepare: prepare})
 }

@@ -142,7 +142,7 @@ func TestErasureLeavesNothing(t *testing.T) {
 	n.wantOnDisk(false, words...)
 	n.wantOnDisk(true, "stays")
 	n.mustKlatch("admin", "check")
-	if log := n.mustKlatch("admin", "audit"); !strings.Contains(log, "delete_room") || !strings.Contains(log, "add_ban") {
-		t.Errorf("the audit log has lost entries:\n%s", log)
+	if log := n.mustKlatch("admin", "audit"); !strings.Contains(log, "delete_room") || !strings.Contains(log, "add_ban") || strings.ContainsAny(log, "~") || strings.Contains(log, "zq") {
+		t.Errorf("the audit log has lost entries, or kept names:\n%s", log)
 	}
 }

@@ -12,22 +12,12 @@ func (rt route) audited() bool { return rt.admin && rt.unsafe() && rt.auditAs !=
 
 func (rt route) auditAction() string { return cmp.Or(rt.auditAs, feature.AuditAction(rt.id)) }
 
-// startAudit attaches an entry of the audit log to a request.
+// startAudit attaches an entry of the audit log to a request. feature.Operation completes it, except for the
+// few routes that are written by hand: they name a user or an emoji.
 func (s *server) startAudit(r *request) {
-	entry := &engine.AuditEntry{Action: r.route.auditAction(), By: r.who.User}
-	for _, name := range []string{"id", "emoji_name", r.route.object} {
-		entry.Object = cmp.Or(entry.Object, r.PathValue(name))
+	entry := &engine.AuditEntry{Action: r.route.auditAction(), By: r.who.User, Object: r.PathValue("emoji_name")}
+	if ref := r.PathValue("user"); ref != "" {
+		entry.User, _ = s.engine.UserID(ref) // the route reports an unknown one
 	}
-	// The route reports a name that is not found.
-	if ref := cmp.Or(r.PathValue("user"), r.URL.Query().Get("user")); ref != "" {
-		entry.User, _ = s.engine.UserID(ref)
-	}
-	if ref := r.PathValue("room"); ref != "" {
-		entry.Room, _ = s.engine.FindRoom(ref)
-	}
-	if r.route.id == "adminRemoveBan" {
-		entry.Object = r.URL.Query().Get("network")
-	}
-	r.audit = func(input any) { feature.AuditInput(s.engine, entry, input) }
 	r.Request = r.WithContext(engine.WithAudit(r.Context(), entry))
 }

@@ -44,7 +44,7 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 		rt.query = append(rt.query, cmp.Or(p.Key, p.Name))
 	}
 	rt.serve = func(s *server, r *request) (reply, error) {
-		call := &feature.Call{Engine: s.engine, Who: r.who, Admin: admin, Audit: r.audit, Client: r, Path: map[string]string{}}
+		call := &feature.Call{Engine: s.engine, Who: r.who, Admin: admin, Client: r, Path: map[string]string{}}
 		for _, p := range path {
 			call.Path[p.Name] = r.PathValue(p.Name)
 			if err := resolve(call, &op, r.route, p.Name); err != nil {

@@ -40,6 +40,7 @@ type node struct {
 	engine  *engine.Engine
 	handler Handler
 	clock   *clock
+	watch   func(operation string, a *response, sent []byte) // if set, sees each checked request
 
 	mu   sync.Mutex
 	seen map[string]bool // "operationId status"

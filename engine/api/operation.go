@@ -20,7 +20,6 @@ type request struct {
 	who         *engine.Identity // nil where anyone may call
 	signed      bool             // by a signed URL
 	inFrame     bool             // a path of the frame get
-	audit       func(input any)  // adds the request's body to its entry of the audit log; nil: it has none
 }
 
 // operation is a route on a server.

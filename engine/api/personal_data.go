@@ -100,7 +100,12 @@ func (s *server) export(w http.ResponseWriter, r *request, user engine.ID) error
 			return err
 		}
 	}
-	if err = s.exports.Write(r.Context(), out, r.who, user); err == nil || !out.released {
+	err = s.exports.Write(r.Context(), out, r.who, user)
+	if err == nil {
+		return nil
+	}
+	s.engine.AuditFailure(r.Context())
+	if !out.released {
 		return err
 	}
 	if r.Context().Err() == nil {

@@ -45,10 +45,7 @@ func (r *request) decodeInto(body any) error {
 	if err != nil {
 		return err
 	}
-	if err = unmarshal(b, body); err == nil && r.audit != nil {
-		r.audit(body)
-	}
-	return err
+	return unmarshal(b, body)
 }
 
 // decodeOptional is decode, but accepts an empty body as the empty object.

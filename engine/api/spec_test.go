@@ -147,9 +147,12 @@ func (n *node) check(a *response, sent []byte) {
 	if err := d.conforms(a, template, strings.ToLower(method), sent); err != nil {
 		a.t.Errorf("not as documented: %s: %v", a, err)
 	}
+	id, _ := d.at("paths", template, strings.ToLower(method))["operationId"].(string)
+	if n.watch != nil {
+		n.watch(id, a, sent)
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	id, _ := d.at("paths", template, strings.ToLower(method))["operationId"].(string)
 	n.seen[id+" "+strconv.Itoa(a.StatusCode)] = true
 }
 

@@ -10,7 +10,6 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/newcomers"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
@@ -32,6 +31,7 @@ type page struct {
 func TestWalk(t *testing.T) {
 	t.Parallel()
 	n := newFileNode(t)
+	auditor := watchAudit(t, n)
 	admin := n.admin(t)
 	ann, bob, cat := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "cat")
 	walkAccounts(t, n, admin, ann)
@@ -60,7 +60,7 @@ func TestWalk(t *testing.T) {
 	for _, path := range []string{"/healthz", "/readyz", basePath + "/openapi.json"} {
 		n.anonymous(t).raw("GET", path, nil).want(200)
 	}
-	checkAudit(t, n)
+	auditor.finish(admin)
 	for _, rt := range routes {
 		if !n.seen[fmt.Sprintf("%s %d", rt.id, rt.status)] {
 			t.Errorf("the walk never had %s answer %d", rt.id, rt.status)
@@ -461,32 +461,4 @@ func walkCommunity(t *testing.T, n *node, admin, ann caller) {
 	admin.do("PUT", "/admin/categories", map[string]any{"items": []map[string]string{{"id": "club", "name": "Club"}}}).want(204)
 	admin.do("PUT", "/admin/rooms/everybody/category", map[string]any{"category": "club"}).want(204)
 	ann.do("DELETE", "/rooms/everybody", nil).want(204)
-}
-
-// checkAudit expects an entry of each administrative route that has changed something, and no secret.
-func checkAudit(t *testing.T, n *node) {
-	actions := map[string]bool{}
-	for after := (engine.ID{}); ; {
-		entries, next, err := audit.List(n.engine, engine.TheOperator, after, 7)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, entry := range entries {
-			if actions[entry.Action] = true; entry.Details["password"]+entry.Details["url"]+entry.Details["username"]+entry.Details["display_name"] != "" {
-				t.Errorf("the audit log has %+v", entry)
-			}
-			if !after.IsZero() && entry.ID.Compare(after) >= 0 {
-				t.Fatalf("%s follows %s", entry.ID, after)
-			}
-			after = entry.ID
-		}
-		if next.IsZero() {
-			break
-		}
-	}
-	for _, rt := range operatorRoutes {
-		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[rt.auditAction()] {
-			t.Errorf("the audit log has no entry of %s", rt.id)
-		}
-	}
 }

@@ -30,7 +30,7 @@ type Call struct {
 	Next  string // the cursor of the next page, which the operation sets, usually by Page or Cut
 
 	Browser netip.Addr      // below /admin, the address of a caller who is signed in by a cookie
-	Audit   func(input any) // adds more than the input to the entry of the audit log, if there is one
+	Audit   func(input any) // adds more than the input to the entry of the audit log; nil unless the call is audited
 
 	Client Client // nil for a frame
 	Cookie bool   // the token came in the session's cookie

@@ -32,6 +32,7 @@ type Feature struct {
 	Summary    string
 	Records    lifecycle.Catalog // every type of record that it stores
 	Operations []Operation
+	Objects    []Object // how the audit log names what its paths have the IDs of
 	Notices    []Notice
 	Endpoints  []Endpoint
 	Tunnels    []Tunnel

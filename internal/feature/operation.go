@@ -1,7 +1,6 @@
 package feature
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -153,20 +152,8 @@ func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) e
 	if o.Revokes {
 		ctx = engine.Revoking(ctx)
 	}
-	if !o.Audited || c.Admin { // engine/api audits all routes below /admin
-		return o.Run(ctx, c, decode)
+	if o.audited(c) {
+		return o.runAudited(ctx, c, decode)
 	}
-	entry := &engine.AuditEntry{Action: cmp.Or(o.AuditAs, AuditAction(o.ID)), By: c.Who.User, Room: c.Room}
-	if !c.Message.IsZero() {
-		entry.Object = c.Message.String()
-	}
-	if ref := c.Path["user"]; ref != "" {
-		entry.User, _ = c.Engine.UserID(ref) // the operation reports an unknown one
-	}
-	c.Audit = func(input any) { AuditInput(c.Engine, entry, input) }
-	return o.Run(engine.WithAudit(ctx, entry), c, func(input any) error {
-		err := decode(input)
-		c.Audit(input)
-		return err
-	})
+	return o.Run(ctx, c, decode)
 }

@@ -111,6 +111,7 @@ func Install(e *engine.Engine) {
 	formernames.Install(e)
 	recovery.Declare(e, All...)
 	references.Declare(e, Records())
+	feature.DeclareObjects(e, All...)
 	feature.CheckEdits(e, All...)
 	feature.WatchWithdrawals(e, All...)
 	for _, f := range All {

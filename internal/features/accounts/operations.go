@@ -18,7 +18,7 @@ import (
 var recordTypes = lifecycle.List(FactorRequirement, ProviderAdmin, confirmations, ImportUndone, tokenRates, tokenScopes, Deletions, mailedLinks, feature.AuditedReads)
 
 // Feature declares the operations on accounts and their sessions.
-var Feature = feature.Feature{Name: "user", Records: recordTypes, WaysIn: waysIn, Operations: []feature.Operation{
+var Feature = feature.Feature{Name: "user", Records: recordTypes, Objects: objects, WaysIn: waysIn, Operations: []feature.Operation{
 	{ID: "listSessions", Access: feature.Account, Summary: "Your sessions, newest first; all on one page",
 		Method: "GET", Path: "/me/sessions", Handler: feature.Handle(listSessions)},
 	{ID: "revokeOthers", Access: feature.Account, Revokes: true, Summary: "Revoke all your tokens but that of this request, on every node",
@@ -223,6 +223,9 @@ func linkPassword(ctx context.Context, c *feature.Call, in newPasswordLink) (out
 	lifetime, err := feature.Lifetime(in.ExpiresIn)
 	if err == nil {
 		out.Token, out.ExpiresAt, err = PasswordLink(c.Engine, c.Who, c.User, lifetime)
+	}
+	if err == nil && in.Send {
+		_, _, err = mailerFor(c) // the audit log must not have a link that is refused for this
 	}
 	if err == nil {
 		_, err = c.Engine.Audit(ctx)

@@ -49,13 +49,9 @@ func newLinkMail(to email.Address, outcome *email.MailOutcome) linkMail {
 
 // mailLink sends an administrator's password link to the call's user.
 func mailLink(ctx context.Context, c *feature.Call, lifetime time.Duration) (linkMail, error) {
-	m, err1 := email.MailerOf(c.Engine)
-	to, err2 := email.Of(c.Engine.Store(), c.User)
-	if err := engine.FirstError(err1, err2); err != nil {
+	m, to, err := mailerFor(c)
+	if err != nil {
 		return linkMail{}, err
-	}
-	if to.Address == "" {
-		return linkMail{}, &engine.Error{Code: engine.CodeConflict, Message: "the account has no e-mail address"}
 	}
 	user := c.User
 	letter, err := linkLetter(c.Engine, c.Who, user, to, email.AccountLink, lifetime)
@@ -146,4 +142,20 @@ func verifyLinkAddress(b *engine.Batch, link engine.Claims) error {
 		return nil
 	}
 	return email.Verify(b, link.User)
+}
+
+// mailerFor returns the mailer, and the address of the call's account.
+func mailerFor(c *feature.Call) (*email.Mailer, email.Address, error) {
+	m, err := email.MailerOf(c.Engine)
+	if err != nil {
+		return nil, email.Address{}, err
+	}
+	to, err := email.Of(c.Engine.Store(), c.User)
+	if err != nil {
+		return nil, email.Address{}, err
+	}
+	if to.Address == "" {
+		return nil, email.Address{}, &engine.Error{Code: engine.CodeConflict, Message: "the account has no e-mail address"}
+	}
+	return m, to, nil
 }

@@ -16,9 +16,5 @@ func List(e *engine.Engine, who *engine.Identity, after engine.ID, limit int) (e
 	if e.Administers(who) == nil {
 		return entries, next, nil
 	}
-	entries, err = forModerators(e.Store(), entries)
-	if err != nil {
-		return nil, engine.ID{}, err
-	}
-	return entries, next, nil
+	return forModerators(entries), next, nil
 }

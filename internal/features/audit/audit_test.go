@@ -34,9 +34,9 @@ func TestTextsEndWithTheirSubjects(t *testing.T) {
 	x.Succeeds(x.Audit(engine.WithAudit(t.Context(), &engine.AuditEntry{
 		Action: "example", User: x.Bob.User, Room: x.Tea, Details: map[string]string{"reason": "rude", "title": "Oolong"},
 	})))
-	x.Shows(admin, "adminListAudit", `"room_name":"tea","details":{"reason":"rude","title":"Oolong"}`, true)
+	x.Shows(admin, "adminListAudit", `"room_name":"tea","room_kind":"public","details":{"reason":"rude","title":"Oolong"}`, true)
 	x.Do(admin, "adminDeleteRoom", "")
-	x.Shows(admin, "adminListAudit", `"tea"`, false)
+	x.Shows(admin, "adminListAudit", `"room_name":"tea","room_kind":"public","room_deleted":true`, true) // until an erasure
 	x.Shows(admin, "adminListAudit", `{"reason":"rude","title":""}`, true)
 	x.Do(admin, "adminDeleteUser", "")
 	x.Shows(admin, "adminListAudit", `{"reason":"","title":""}`, true)

@@ -16,40 +16,35 @@ import (
 var hiddenActions = []string{"hold_room", "release_room"}
 
 // forModerators returns some entries as a moderator of the server sees them.
-func forModerators(store engine.Reader, entries []engine.AuditEntry) ([]engine.AuditEntry, error) {
+func forModerators(entries []engine.AuditEntry) []engine.AuditEntry {
 	var shown []engine.AuditEntry
 	for _, entry := range entries {
 		if slices.Contains(hiddenActions, entry.Action) {
 			continue
 		}
-		public, err := isPublic(store, entry)
-		if err != nil {
-			return nil, err
-		}
-		if public {
+		if isPublic(entry) {
 			shown = append(shown, withoutSecrets(entry))
-		} else {
-			shown = append(shown, engine.AuditEntry{ID: entry.ID, At: entry.At, Action: entry.Action, By: entry.By})
+		} else { // a direct room looks like a private one
+			shown = append(shown, engine.AuditEntry{
+				ID: entry.ID, At: entry.At, Action: entry.Action, By: entry.By, RoomKind: engine.AuditPrivateRoom, Incomplete: entry.Incomplete,
+			})
 		}
 	}
-	return shown, nil
+	return shown
 }
 
-// isPublic reports whether an entry is about no room, or about one that is public now. A deleted room is not.
-func isPublic(store engine.Reader, entry engine.AuditEntry) (bool, error) {
-	if entry.Room.IsZero() {
-		return true, nil
+// isPublic reports whether an entry is about no room, or about one that is public now or was at its deletion.
+func isPublic(entry engine.AuditEntry) bool {
+	if entry.Action == "open_direct_room" { // it may name only its people
+		return false
 	}
-	room, err := store.Room(entry.Room)
-	if err != nil {
-		return false, engine.IgnoreNotFound(err)
-	}
-	return !room.Private && !room.Direct, nil
+	return entry.Room.IsZero() || entry.RoomKind == engine.AuditPublicRoom
 }
 
 func withoutSecrets(entry engine.AuditEntry) engine.AuditEntry {
 	shown := engine.AuditEntry{
-		ID: entry.ID, At: entry.At, Action: entry.Action, By: entry.By, User: entry.User, Room: entry.Room, RoomName: entry.RoomName,
+		ID: entry.ID, At: entry.At, Action: entry.Action, By: entry.By, User: entry.User, Users: entry.Users, Incomplete: entry.Incomplete,
+		Room: entry.Room, RoomName: entry.RoomName, RoomKind: entry.RoomKind, RoomDeleted: entry.RoomDeleted,
 	}
 	_, err := engine.ParseID(entry.Object)
 	if err == nil || strings.HasSuffix(entry.Action, "_emoji") {
@@ -68,10 +63,10 @@ func withoutSecrets(entry engine.AuditEntry) engine.AuditEntry {
 // isHarmless reports whether moderators may see the value of a field of Details.
 func isHarmless(entry engine.AuditEntry, field, value string) bool {
 	switch field {
-	case "role", "until", "emoji", "username", "former_username":
+	case "role", "until", "emoji", "username", "former_username", "group", "restriction", "permission", "least_rank":
 		return true
 	case "name", "title": // without a room they may be a private room's
-		return !entry.Room.IsZero()
+		return !entry.Room.IsZero() || strings.HasSuffix(entry.Action, "_group")
 	case "reason": // that of a network's ban may repeat the address
 		return !entry.User.IsZero()
 	}

@@ -1,11 +1,8 @@
 package audit
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -36,29 +33,9 @@ func listAudit(_ context.Context, c *feature.Call, _ feature.None) (auditPage, e
 	var named []engine.ID
 	for _, entry := range page.Items {
 		named = append(named, entry.By, entry.User)
+		named = append(named, entry.Users...)
 	}
 	slices.SortFunc(named, engine.ID.Compare)
 	users, err := people.KnownUsers(c.Engine, c.Who, slices.Compact(named))
 	return auditPage{page.Items, users, page.Next}, err
-}
-
-// Rows implements feature.Table.
-func (p *auditPage) Rows() [][]string {
-	names := map[engine.ID]string{}
-	for _, u := range p.Users {
-		names[u.ID] = u.Username
-	}
-	name := func(id engine.ID) string {
-		if id.IsZero() {
-			return ""
-		}
-		return cmp.Or(names[id], id.String())
-	}
-	return feature.Rows("AT,BY,ACTION,USER,ROOM,DETAILS", p.Items, func(a engine.AuditEntry) []string {
-		details := a.Object
-		for _, field := range slices.Sorted(maps.Keys(a.Details)) {
-			details += " " + strings.TrimSuffix(field+"="+a.Details[field], "=")
-		}
-		return []string{feature.TimeText(a.At), cmp.Or(name(a.By), "operator"), a.Action, name(a.User), cmp.Or(a.RoomName, name(a.Room)), strings.TrimSpace(details)}
-	})
 }

@@ -164,6 +164,11 @@ func setNames(ctx context.Context, c *feature.Call, in CategoryNames) (none feat
 			return none, err
 		}
 	}
+	var listed []string
+	for _, item := range in.Items {
+		listed = append(listed, item.Name)
+	}
+	engine.CompleteAudit(ctx, feature.Detail("items", strings.Join(listed, ", ")))
 	return none, c.Update(ctx, func(u *engine.Update) error {
 		return engine.FirstError(prune(u, in.Items), names.Set(u, engine.OfServer, "", in.Items))
 	})
@@ -183,7 +188,24 @@ func prune(u *engine.Update, all []CategoryName) error {
 
 var errDirect = &engine.Error{Code: engine.CodeConflict, Message: "a direct room has no category"}
 
+// auditCategory gives the audit log the name of a category, in place of its id.
+func auditCategory(ctx context.Context, e *engine.Engine, id string) error {
+	all, _, err := names.Get(e.Store(), engine.OfServer, "")
+	if err != nil {
+		return err
+	}
+	for _, category := range all {
+		if category.ID == id {
+			engine.CompleteAudit(ctx, feature.Detail("category", category.Name))
+		}
+	}
+	return nil
+}
+
 func place(ctx context.Context, c *feature.Call, in RoomCategory) (feature.None, error) {
+	if err := auditCategory(ctx, c.Engine, in.Category); err != nil {
+		return feature.None{}, err
+	}
 	return feature.None{}, c.Update(ctx, func(u *engine.Update) error {
 		room, err1 := u.Room(c.Room)
 		all, _, err2 := names.Get(u, engine.OfServer, "")

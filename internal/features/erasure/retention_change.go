@@ -159,7 +159,8 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 		return r, unchanged(ctx, c.Call)
 	}
 	if enables {
-		if _, err := s.enable(ctx); err != nil {
+		entry := engine.AuditEntry{Action: "enable_retention", By: c.Who.User} // it stays if the rest is refused
+		if _, err := s.enable(engine.WithAudit(ctx, &entry)); err != nil {
 			return r, err
 		}
 	}

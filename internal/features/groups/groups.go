@@ -13,6 +13,7 @@ import (
 var Feature = feature.Feature{
 	Name: "groups", Summary: "groups of people", CatchUp: true, PersonalData: personalData,
 	Records: lifecycle.List(records, members, generations, claims, attachments, seats), Start: start,
+	Objects: []feature.Object{{Path: "/groups/{group}", Describe: describe}},
 	Operations: []feature.Operation{{
 		ID: "listGroups", Access: feature.WideRead, Summary: "The groups of people; all on one page",
 		Method: "GET", Path: "/groups", Shared: shared, Handler: feature.Handle(list),
@@ -75,6 +76,15 @@ func NameFree(from engine.Reader, username string) error {
 		return &engine.Error{Code: engine.CodeConflict, Message: "a group has this name", Fields: []engine.FieldError{{Field: "username", Code: "taken"}}}
 	}
 	return err
+}
+
+// describe names a group in the audit log.
+func describe(c *feature.Call) (engine.AuditEntry, error) {
+	g, err := load(c.Engine.Store(), c.Object)
+	if err != nil {
+		return engine.AuditEntry{}, err
+	}
+	return feature.Detail("group", g.Name), nil
 }
 
 // byName lets a command take a group's name for its ID.

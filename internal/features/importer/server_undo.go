@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
@@ -368,7 +369,11 @@ func (u *undo) end(ctx context.Context, in undoRequest) (Undone, error) {
 	if err := u.commit(); err != nil {
 		return Undone{}, err
 	}
-	if _, err := u.Engine.Audit(engine.WithAudit(ctx, &engine.AuditEntry{Action: "undo_import"})); err != nil {
+	entry := engine.AuditEntry{Action: "undo_import", Object: u.export.String()}
+	if u.newest > 0 { // an export has no name
+		entry.Complete(feature.Detail("last_message", feature.TimeText(engine.Time(u.newest))))
+	}
+	if _, err := u.Engine.Audit(engine.WithAudit(ctx, &entry)); err != nil {
 		return Undone{}, err
 	}
 	return u.result, u.share(ctx)

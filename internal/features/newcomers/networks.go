@@ -113,7 +113,7 @@ func banNetworks(ctx context.Context, c *feature.Call, users []engine.ID) (int, 
 		return 0, nil
 	}
 
-	entry := &engine.AuditEntry{Action: "ban_newcomer_networks", By: c.Who.User, Details: map[string]string{"networks": strconv.Itoa(len(userOf))}}
+	entry := &engine.AuditEntry{Action: "ban_newcomer_networks", By: c.Who.User, Users: users, Details: map[string]string{"networks": strconv.Itoa(len(userOf))}}
 	until := timeAfter(c.Engine, networkLifetime)
 	err := c.Update(engine.WithAudit(ctx, entry), func(u *engine.Update) error {
 		for network, user := range userOf {

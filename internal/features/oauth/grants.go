@@ -120,11 +120,30 @@ func revoke(ctx context.Context, c *feature.Call, _ feature.None) (feature.None,
 // endOwnGrant is endGrant by its user or its client. The audit log's rate must not refuse that, and
 // already bounds the grants.
 func endOwnGrant(b *engine.Batch, user, id engine.ID) error {
+	entry, err := describeGrant(b.Tx, user, id)
+	if err != nil {
+		return err
+	}
 	if err := endGrant(b, user, id); err != nil {
 		return err
 	}
-	return engine.AuditIn(b, engine.AuditEntry{Action: "revoke_grant", By: user, User: user, Object: id.String()})
+	entry.Action = "revoke_grant"
+	entry.By = user
+	return engine.AuditIn(b, entry)
 }
+
+// describeGrant returns what the audit log says about a grant.
+func describeGrant(from engine.Reader, user, id engine.ID) (engine.AuditEntry, error) {
+	g, _, err := grants.GetOf(from, user, id.String())
+	if err != nil {
+		return engine.AuditEntry{}, err
+	}
+	return engine.AuditEntry{User: user, Object: id.String(), Details: map[string]string{"host": g.Host}}, nil
+}
+
+var objects = []feature.Object{{Path: "/grants/{grant}", Describe: func(c *feature.Call) (engine.AuditEntry, error) {
+	return describeGrant(c.Engine.Store(), c.User, c.Object)
+}}}
 
 func endGrant(b *engine.Batch, user, id engine.ID) error {
 	g, found, err := grants.GetOf(b.Tx, user, id.String())

@@ -13,7 +13,7 @@ import (
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "grant", Summary: "the MCP clients that people have connected",
-	Records: lifecycle.List(grants), WaysIn: waysIn, Start: feature.With(Start),
+	Records: lifecycle.List(grants), Objects: objects, WaysIn: waysIn, Start: feature.With(Start),
 	Operations: []feature.Operation{{
 		ID: "checkGrant", Access: feature.Account, Summary: "Check an MCP client's authorization request, for the consent page",
 		Method: "POST", Path: "/me/grant-check", Signs: true, Handler: feature.Handle(check),

@@ -15,8 +15,8 @@ import (
 // A move rewrites no account. It could not: earlier versions stored no subject, only an ID derived
 // from it. So it is one small write for any number of users.
 type ProviderMove struct {
-	From string `json:"from" schema:"minLength=1,maxLength=255"` // the old issuer
-	To   string `json:"to" schema:"minLength=1,maxLength=255"`   // the new issuer
+	From string `json:"from" schema:"minLength=1,maxLength=255" audit:"keep"` // the old issuer
+	To   string `json:"to" schema:"minLength=1,maxLength=255" audit:"keep"`   // the new issuer
 }
 
 var providerMoves = engine.RecordType[[]ProviderMove]{Name: "provider.moves", Owner: lifecycle.Server}

@@ -205,13 +205,13 @@ func changeRoom(ctx context.Context, c *feature.Call, in adminRoomChange) (out A
 		return out, feature.Invalid("archived", "required", "nothing to change: set name, title, topic, data, archived or default")
 	}
 	if change := (engine.RoomChange{Name: in.Name, Title: in.Title, Topic: in.Topic, Data: in.Data}); change != (engine.RoomChange{}) {
-		c.Receipt, err = AdminUpdateRoom(ctx, c.Engine, c.Who, c.Room, change)
+		c.Receipt, err = AdminUpdateRoom(engine.AuditPart(ctx, "name", "title", "topic", "data"), c.Engine, c.Who, c.Room, change)
 	}
 	if err == nil && in.Archived != nil {
-		c.Receipt, err = ArchiveRoom(ctx, c.Engine, c.Who, c.Room, *in.Archived)
+		c.Receipt, err = ArchiveRoom(engine.AuditPart(ctx, "archived"), c.Engine, c.Who, c.Room, *in.Archived)
 	}
 	if err == nil && in.Default != nil {
-		c.Receipt, err = SetDefaultRoom(ctx, c.Engine, c.Who, c.Room, *in.Default)
+		c.Receipt, err = SetDefaultRoom(engine.AuditPart(ctx, "default"), c.Engine, c.Who, c.Room, *in.Default)
 	}
 	if err != nil {
 		return out, err

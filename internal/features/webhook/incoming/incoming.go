@@ -82,6 +82,7 @@ func idOf(token string) engine.ID { return engine.DerivedID("incoming webhook", 
 var Feature = feature.Feature{
 	Name: "incoming-webhook", Summary: "URLs at which tools post to a room, as they would to Slack", CatchUp: true,
 	Records: lifecycle.List(records),
+	Objects: []feature.Object{{Path: "/incoming-webhooks/{webhook}", Describe: describeInAudit}},
 	Operations: []feature.Operation{{
 		ID: "adminAddIncomingWebhook", Access: feature.Admin, Summary: "Create an incoming webhook, and add its bot to the room",
 		Method: "POST", Path: "/admin/incoming-webhooks", Creates: true, Command: "add", Secret: "url",
@@ -228,7 +229,7 @@ func add(ctx context.Context, c *feature.Call, in NewIncomingWebhook) (made Crea
 	if room.Archived {
 		return made, conflict("the room is archived: open it again first")
 	}
-	if err := makeSpace(ctx, c); err != nil {
+	if err := makeSpace(engine.WithoutAudit(ctx), c); err != nil {
 		return made, err
 	}
 	bot, err := botIn(ctx, c, room, cmp.Or(strings.TrimPrefix(in.Bot, "@"), defaultBot))
@@ -238,6 +239,7 @@ func add(ctx context.Context, c *feature.Call, in NewIncomingWebhook) (made Crea
 	made.Token = tokenPrefix + strings.ToLower(rand.Text())
 	made.Path = pathPrefix + made.Token
 	id, r := idOf(made.Token), record{Room: room.ID, Bot: bot, Label: in.Label, By: c.Who.User}
+	engine.CompleteAudit(ctx, r.auditEntry(id))
 	err = c.Update(ctx, func(u *engine.Update) error {
 		r.At = u.Now()
 		return records.Set(u, ofServer, id.String(), r)
@@ -268,7 +270,8 @@ func makeSpace(ctx context.Context, c *feature.Call) error {
 	})
 }
 
-// botIn returns the bot of a name, and makes it a member of a room.
+// botIn returns the bot of a name, and makes it a member of a room. The bot and its membership stay if the
+// webhook is then refused, so each has its own entry in the audit log.
 func botIn(ctx context.Context, c *feature.Call, room engine.Room, name string) (engine.ID, error) {
 	bot, err := c.Engine.FindUser(name)
 	if errors.Is(err, engine.ErrNotFound) {
@@ -284,7 +287,8 @@ func botIn(ctx context.Context, c *feature.Call, room engine.Room, name string) 
 	}
 	role, err := c.Engine.Store().Role(room.ID, bot.ID)
 	if err == nil && role == engine.RoleNone {
-		_, err = roomadmin.AdminSetMember(ctx, c.Engine, c.Who, room.ID, bot.ID, engine.RoleMember)
+		entry := engine.AuditEntry{Action: "set_member", By: c.Who.User, Room: room.ID, User: bot.ID, Details: map[string]string{"role": "member"}}
+		_, err = roomadmin.AdminSetMember(engine.WithAudit(ctx, &entry), c.Engine, c.Who, room.ID, bot.ID, engine.RoleMember)
 	}
 	return bot.ID, err
 }
@@ -296,7 +300,8 @@ func createBot(ctx context.Context, c *feature.Call, room engine.Room, name stri
 	if room.Direct {
 		return engine.User{}, conflict("the members of a direct room cannot change: choose a bot that is in it")
 	}
-	account, _, err := accounts.AddAccount(ctx, c.Engine, c.Who, accounts.NewAccount{Username: name, Bot: true})
+	entry := engine.AuditEntry{Action: "add_user", By: c.Who.User, Details: map[string]string{"bot": "true"}}
+	account, _, err := accounts.AddAccount(engine.WithAudit(ctx, &entry), c.Engine, c.Who, accounts.NewAccount{Username: name, Bot: true})
 	if err == nil {
 		return account.User, nil
 	}
@@ -316,6 +321,23 @@ func revoke(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 		}
 		return records.Remove(u, ofServer, c.Object.String())
 	})
+}
+
+// auditEntry returns what the audit log says about a webhook.
+func (r record) auditEntry(id engine.ID) engine.AuditEntry {
+	entry := engine.AuditEntry{Object: id.String(), Room: r.Room, User: r.Bot}
+	if r.Label != "" {
+		entry.Complete(feature.Detail("label", r.Label))
+	}
+	return entry
+}
+
+func describeInAudit(c *feature.Call) (engine.AuditEntry, error) {
+	r, err := load(c.Engine.Store(), c.Object)
+	if err != nil {
+		return engine.AuditEntry{}, err
+	}
+	return r.auditEntry(c.Object), nil
 }
 
 func load(from engine.Reader, id engine.ID) (record, error) {

@@ -149,7 +149,7 @@ func discardFailed(ctx context.Context, c *feature.Call, in FailedWebhookEventCh
 	_, list, err := in.read(c)
 	if err == nil {
 		err = c.Update(ctx, func(u *engine.Update) error {
-			return errors.Join(touchStatus(u, c.Object), removeFailed(u, c.Object, list...))
+			return removeFailed(u, c.Object, list...)
 		})
 	}
 	return feature.None{}, err
@@ -218,7 +218,12 @@ func resend(ctx context.Context, c *feature.Call, in FailedWebhookEventChoice) (
 		err = errNoSender
 	}
 	if err == nil {
-		err = c.Update(ctx, func(u *engine.Update) error { return touchStatus(u, c.Object) })
+		err = c.Update(ctx, func(u *engine.Update) error {
+			if len(list) == 0 {
+				return nil
+			}
+			return touchStatus(u, c.Object)
+		})
 	}
 	if err != nil || len(list) == 0 {
 		return result, err

@@ -24,6 +24,7 @@ const (
 var Feature = feature.Feature{
 	Name: "outgoing-webhook", Summary: "webhooks that send events to other servers: add, list, test, change or remove them", CatchUp: true, Start: feature.With(startService),
 	Records: lifecycle.List(webhooks, statuses, allFailed), Problems: problems,
+	Objects: []feature.Object{{Path: item, Describe: describeInAudit}},
 	Operations: []feature.Operation{{
 		ID: "listOutgoingWebhooks", Access: feature.Admin, Summary: "List the outgoing webhooks with their status",
 		Method: "GET", Path: collection, Command: "list",
@@ -158,6 +159,7 @@ func create(ctx context.Context, c *feature.Call, in NewOutgoingWebhook) (Outgoi
 		return OutgoingWebhook{}, err
 	}
 	w := webhook{ID: newID(), Secret: newSecret(), Concurrency: defaultConcurrency, Bot: bot, Events: []string{}}
+	engine.CompleteAudit(ctx, engine.AuditEntry{Object: w.ID.String()})
 	if in.Events == nil && bot.IsZero() {
 		in.Events = slices.DeleteFunc(typeNames(), func(name string) bool { return slices.Contains(optionalTypes, name) })
 	}
@@ -324,19 +326,34 @@ func rotate(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebho
 	return v, err
 }
 
-func skip(ctx context.Context, c *feature.Call, _ feature.None) (result OutgoingWebhookSkip, _ error) {
+func skip(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebhookSkip, error) {
 	var event engine.ID
-	_, err := modify(ctx, c, func(u *engine.Update, w *webhook) error {
-		s, _, err := statuses.Get(u, server, w.ID.String())
-		if s.FailingSince != 0 {
-			event, w.Skip = s.LastError.Event, s.LastError.Event
+	err := c.Update(ctx, func(u *engine.Update) error {
+		w, err := find(u, c.Object)
+		if err != nil {
+			return err
 		}
-		return err
+		s, _, err := statuses.Get(u, server, w.ID.String())
+		if err != nil || s.FailingSince == 0 {
+			return err
+		}
+		event = s.LastError.Event
+		w.Skip = event
+		return w.store(u)
 	})
-	if err == nil {
-		result.Event = event
+	if err != nil {
+		return OutgoingWebhookSkip{}, err
 	}
-	return result, err
+	return OutgoingWebhookSkip{Event: event}, nil
+}
+
+// describeInAudit names a webhook by its host.
+func describeInAudit(c *feature.Call) (engine.AuditEntry, error) {
+	w, err := find(c.Engine.Store(), c.Object)
+	if err != nil {
+		return engine.AuditEntry{}, err
+	}
+	return feature.Detail("host", feature.AuditedHost(w.URL)), nil
 }
 
 func remove(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
