@@ -49,7 +49,7 @@ type Store interface {
 	// Users lists existing users in order of ID, after a given one.
 	Users(after ID, limit int) ([]ID, error)
 	// ScanAccounts calls fn for the accounts after an ID, in order, until fn returns false. They have
-	// only ID, Role, Bot, Disabled and Deleted.
+	// only ID, Role, Bot, Disabled, Deleted and CreatedAt.
 	ScanAccounts(after ID, fn func(Account) (more bool)) error
 	// ProfileChanged returns when a user's names or avatar were last changed; zero if never.
 	ProfileChanged(user ID) (Time, error)
@@ -143,6 +143,10 @@ type Store interface {
 	// MessagesBy lists a user's messages in the order of MessageRef.Compare, without deleted ones and those of
 	// deleted rooms. Together the pages have every message that was committed before the first call.
 	MessagesBy(ctx context.Context, q AuthorQuery) (AuthorPage, error)
+	// EachPost calls fn for the messages that were posted from one time until before another, room by room. It leaves
+	// out deleted and hidden messages, but not those of deleted rooms. It seeks in each room that has any message,
+	// and decodes none.
+	EachPost(ctx context.Context, from, until Time, fn func(m MessageRef, author ID) error) error
 	// ReactionsBy lists a user's reactions in the same order: in one room, or in all if that is zero. It
 	// includes those to deleted messages, and scans the reactions of all users.
 	ReactionsBy(ctx context.Context, user, room ID, after MessageRef) (ReactionPage, error)

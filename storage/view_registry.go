@@ -88,7 +88,7 @@ func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) erro
 		}
 		role, st, err := r.standing(records, k.ids[0])
 		u := engine.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
-		return err == nil && fn(engine.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
+		return err == nil && fn(engine.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended, CreatedAt: r.Created.Time()}), err
 	})
 	return done(&iterator{records.it, &s.reads}, err)
 }

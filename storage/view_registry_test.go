@@ -122,7 +122,7 @@ func (c *check) scans() {
 	for _, id := range c.o.userIDs() {
 		if a, err := c.s.Account(id); err == nil {
 			u := engine.User{ID: id, Role: a.Role, Bot: a.Bot}
-			wantAccounts = append(wantAccounts, engine.Account{User: u, Disabled: a.Disabled, Deleted: a.Deleted, Suspended: a.Suspended})
+			wantAccounts = append(wantAccounts, engine.Account{User: u, Disabled: a.Disabled, Deleted: a.Deleted, Suspended: a.Suspended, CreatedAt: a.CreatedAt})
 		}
 	}
 	err := c.s.ScanAccounts(engine.ID{}, func(a engine.Account) bool {

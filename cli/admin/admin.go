@@ -29,7 +29,7 @@ func Command() *cli.Command {
 			"   klatch admin import chat.jsonl --data ./new",
 		Subcommands: []*cli.Command{
 			userCommand(), roomCommand(), messageCommand(), declared("invite"), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand(),
-			callsCommand(), retentionCommand(), declared("audit"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
+			callsCommand(), retentionCommand(), declared("audit"), declared("overview"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
 		},
 		Action: terminal.NoSuchSubcommand,
 	})))
@@ -40,7 +40,7 @@ var topics = map[string]string{
 	"Accounts and access":     "user invite group provider two-factor email self-service permission ban",
 	"Chat and moderation":     "room message pin poll moderation community emoji link-preview retention",
 	"Integrations":            "token grant incoming-webhook outgoing-webhook calls",
-	"Monitoring":              "problem stats audit",
+	"Monitoring":              "problem overview stats audit",
 	"Store, backup and moves": "check erase compact backup restore export import",
 }
 

@@ -30,6 +30,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/newcomers"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
+	"github.com/klatch-chat/klatch/internal/features/overview"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/permissions"
 	"github.com/klatch-chat/klatch/internal/features/pins"
@@ -91,6 +92,7 @@ var All = append(basic,
 	outgoing.Feature,
 	erasure.Feature,
 	importer.Feature,
+	overview.Feature,
 	problems.Feature,
 	renewal.Feature,
 )

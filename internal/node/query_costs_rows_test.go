@@ -263,6 +263,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		if strings.Contains(op.Path, "/report") {
 			own.always, own.why = costPerItem*costRepeats, "the open reports are listed, here one for each repeat"
 		}
+		if op.ID == "adminGetOverview" {
+			own.first, own.why = 1<<30, "the first count reads the accounts, the rooms and the posts of 90 days"
+		}
 		if op.ID == "listPushDevices" {
 			own = costSignIns(own)
 		}

@@ -303,15 +303,22 @@ export interface AuditEntry {
   action: string;
   /** Absent: the operator */
   by?: string;
-  /** Has the fields of the request. The value is empty where it is not kept, as for a password */
+  /** Has the fields of the request, and what people call the object: group, note, label or host. The value is empty where it is not kept, as for a password */
   details?: Record<string, unknown>;
-  /** What else the path names: a message, an invitation, a webhook or an emoji */
+  /** The action began, and its request then failed. Parts of it may not have happened */
+  incomplete?: boolean;
+  /** What else it concerns: the id of a message, group, invitation, token or webhook, or the name of an emoji */
   object?: string;
   room?: string;
-  /** Its present name; absent if it is deleted */
+  room_deleted?: boolean;
+  /** At present, or at its deletion */
+  room_kind?: "public" | "private" | "direct";
+  /** The room's present name. A deleted room has its last one until an erasure removes it */
   room_name?: string;
   /** Whom it concerns */
   user?: string;
+  /** Whom it concerns, if the request names several */
+  users?: string[];
 }
 
 /** A page of the audit log */
@@ -2306,6 +2313,41 @@ export interface OutgoingWebhookTest {
   error?: string;
   /** That of the receiver's response, if there was one */
   status?: number;
+}
+
+/** Says how many people a server has, and how much they write */
+export interface Overview {
+  /** A count is still running: ask again for its result. The other fields are from the previous one */
+  counting: boolean;
+  /** The last 90 days, oldest first, and end with the day of counted_at. Empty until the first count has ended */
+  days: OverviewDay[];
+  /** At most 5, newest first */
+  newest_people: Account[];
+  /** The 5 active rooms with the newest messages */
+  recent_rooms: AdminRoom[];
+  /** Absent until the first count has totals */
+  counted_at?: string;
+  /** Absent until then too */
+  totals?: OverviewTotals;
+}
+
+/** Counts the messages that people wrote on a day, and that still exist */
+export interface OverviewDay {
+  /** In UTC, such as 2026-01-31 */
+  date: string;
+  posts: number;
+  /** Who wrote them */
+  people: number;
+}
+
+/** Counts people and rooms. The week is today and the six days before it, in UTC */
+export interface OverviewTotals {
+  /** Including guests; without bots, and disabled or deleted accounts */
+  people: number;
+  /** Whose accounts are from this week */
+  new_people: number;
+  /** With any message from this week; without direct rooms */
+  active_rooms: number;
 }
 
 /** What only its user sees of an account */
