@@ -175,7 +175,7 @@ func TestAdministration(t *testing.T) {
 	ada.Until("have words for every action", `![...document.querySelectorAll("[data-testid=row] strong")].some((e) => e.textContent.includes("_"))`)
 	ada.rowSays("Posting rules changed", "Announcement room: NoSlow mode: Off")
 	ada.rowSays("Incoming webhook added", "#Coffee Corner")
-	ada.Until("show no id", `!%s.querySelector(".tag")`, listRow("Invitation revoked"))
+	ada.Until("name the invitation, and not by its id", `!/\w{26}/.test(%s.querySelector(".tag").textContent)`, listRow("Invitation revoked"))
 	ada.inspect("audit")
 	if *shotsDir != "" {
 		shootInArabic(ada, n)

@@ -1,16 +1,62 @@
-import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { readdirSync, readFileSync } from "node:fs";
+import { afterEach, expect, test } from "vitest";
+import { detailsOf } from "../../src/features/admin/audit-details.ts";
+import { words as ar } from "../../src/i18n/admin/ar.ts";
+import { words as de } from "../../src/i18n/admin/de.ts";
+import { en } from "../../src/i18n/admin/en.ts";
+import { words as es } from "../../src/i18n/admin/es.ts";
+import { words as fr } from "../../src/i18n/admin/fr.ts";
 import { words } from "../../src/i18n/admin/words.ts";
+
+interface Schema {
+  $ref?: string;
+  type?: string | string[];
+  properties?: Record<string, Schema>;
+}
+interface Operation {
+  operationId: string;
+  requestBody?: { content: Record<string, { schema: Schema }> };
+}
+
+const root = `${import.meta.dirname}/../../..`;
+const { paths, components } = JSON.parse(readFileSync(`${root}/docs/openapi.json`, "utf8")) as { paths: Record<string, Record<string, Operation>>; components: { schemas: Record<string, Schema> } };
+const resolved = (schema: Schema = {}): Schema => (schema.$ref ? resolved(components.schemas[schema.$ref.split("/").at(-1)!]) : schema);
 
 // Their AuditAs keeps them out of the log, or names another action.
 const unlogged = ["post_message", "change_message", "remove_room_ban", "check_calls", "trust_newcomers", "purge_newcomers"];
+// They name an entry's objects, are not kept, or have entries of their own.
+const notDetails = ["user", "users", "owner", "room", "once", "add", "remove"];
 
-test("the audit log has words for every change by an administrator", () => {
-  const { paths } = JSON.parse(readFileSync(`${import.meta.dirname}/../../../docs/openapi.json`, "utf8")) as { paths: Record<string, Record<string, { operationId: string }>> };
-  const actions = Object.entries(paths)
-    .filter(([path]) => path.startsWith("/admin/"))
-    .flatMap(([, methods]) => ["post", "put", "patch", "delete"].flatMap((m) => methods[m]?.operationId ?? []))
-    .map((id) => id.replace(/^admin/, "").replace(/\B[A-Z]/g, "_$&").toLowerCase());
-  expect(actions).toContain("set_categories");
-  expect(actions.filter((a) => !(a in words.actions) && !unlogged.includes(a))).toEqual([]);
+/** The fields of each change by an administrator, by its action. */
+const changes = Object.entries(paths)
+  .filter(([path]) => path.startsWith("/admin/"))
+  .flatMap(([, methods]) => ["post", "put", "patch", "delete"].flatMap((m) => methods[m] ?? []))
+  .map((op) => [op.operationId.replace(/^admin/, "").replace(/\B[A-Z]/g, "_$&").toLowerCase(), resolved(op.requestBody?.content["application/json"]?.schema).properties ?? {}] as const)
+  .filter(([action]) => !unlogged.includes(action));
+
+/** The actions that the server's code names itself. */
+const literalActions = ["engine", "internal"]
+  .flatMap((dir) => readdirSync(`${root}/${dir}`, { recursive: true, encoding: "utf8" }).map((file) => `${root}/${dir}/${file}`))
+  .filter((file) => file.endsWith(".go") && !file.endsWith("_test.go"))
+  .flatMap((file) => [...readFileSync(file, "utf8").matchAll(/(?:AuditEntry\{Action:|AuditAs:|\.audit\(b,[^"\n]*) "([a-z_]+)"/g)].map((found) => found[1]!));
+
+afterEach(() => void Object.assign(words, en));
+
+test("the audit log has words for every action", () => {
+  const actions = [...changes.map(([action]) => action), ...literalActions];
+  expect(actions).toEqual(expect.arrayContaining(["set_categories", "provider_join_group", "add_grant"]));
+  expect(actions.filter((a) => !(a in words.actions))).toEqual([]);
+});
+
+test.each(Object.entries({ en, de, es, fr, ar }))("every field of every action has words in %s", (_, catalogue) => {
+  Object.assign(words, catalogue);
+  const wrong = changes.flatMap(([action, fields]) =>
+    Object.entries(fields).flatMap(([field, schema]) => {
+      const types = [resolved(schema).type].flat();
+      const value = types.includes("boolean") ? "true" : types.includes("integer") || types.includes("number") ? "3600" : "203.0.113.5";
+      const [text = ""] = notDetails.includes(field) ? [] : detailsOf({ action, details: { [field]: value } });
+      return text.startsWith(field.replaceAll("_", " ")) || /NaN|undefined/.test(text) ? `${action}: ${text}` : [];
+    }),
+  );
+  expect(wrong).toEqual([]);
 });

@@ -9,21 +9,21 @@ import { keepText } from "../retention/form.tsx";
 import { duration, number } from "./format.ts";
 import { permissionLabel, rankLabel } from "./permission-labels.ts";
 
-type Entry = Pick<AuditEntry, "action" | "details" | "object">;
+type Entry = Pick<AuditEntry, "action" | "details">;
 type Texts = Readonly<Record<string, string>>;
 
-/** Ids and cursors, which mean nothing to the reader. */
-const hidden = ["cursor", "key", "sub", "subject", "nonce"];
-const freeTexts = ["color", "emoji", "label", "name", "network", "note", "reason", "title", "username", "former_username"];
+/** Ids and steps of a dialog, which mean nothing to the reader. */
+const hidden = ["confirm", "cursor", "dry_run", "key", "sub", "subject", "nonce"];
+const freeTexts = ["category", "claim", "color", "emoji", "from", "items", "mail_domains", "name", "network", "reason", "title", "to", "username", "former_username"];
 
-/** Returns an entry's emoji or network. Other objects are ids, which the page shows nowhere. */
-export function objectOf({ action, object = "" }: Entry): string {
-  if (object && action.endsWith("_emoji")) return `:${object}:`;
-  return action === "remove_ban" ? object : "";
+/** Returns the fields that name an entry's object. They show beside its title. */
+export function namingFields(action: string): string[] {
+  return action.endsWith("_group") ? ["group", "name"] : ["host", "label", "note"];
 }
 
 const labels = (): Texts => ({
   ...words.fields,
+  ...words.audit.fields,
   admin: words.administrator,
   announcement: words.announcements,
   archived: words.archived,
@@ -44,7 +44,6 @@ const labels = (): Texts => ({
   mention_everyone: words.whoMentionsEveryone,
   name: words.name,
   network: words.network,
-  note: words.fields.label,
   password: common.password,
   paused: words.paused,
   private: common.private,
@@ -55,7 +54,6 @@ const labels = (): Texts => ({
   slow_mode_s: words.slowMode,
   topic: common.topic,
   url: words.url,
-  host: words.url,
   read_only: common.grants.onlyReads,
   username: common.username,
   uses: words.uses,
@@ -66,24 +64,26 @@ const labels = (): Texts => ({
 export function detailsOf({ action, details = {} }: Entry): string[] {
   if (action === "set_permission") return [`${permissionLabel(String(details["permission"]))}: ${rankLabel(String(details["least_rank"]))}`];
   const changes = action.startsWith("change_") || action === "set_room_rules" || action.endsWith("_retention");
+  const hasDefaults = /^(add|create|issue|ban|link)_/.test(action);
   const known: Texts = action === "change_self_service" ? words.selfService : labels();
   return Object.entries(details).flatMap(([field, raw]) => {
     const label = known[field] ?? field.replaceAll("_", " "); // a newer node may know more fields
     const value = String(raw);
-    if (hidden.includes(field)) return [];
+    if (hidden.includes(field) || namingFields(action).includes(field)) return [];
     if (field === "cause") return (words.suspensionCauses as Texts)[value] ?? value;
     if (value === "") return changes ? label : [];
     if (freeTexts.includes(field)) return `${label}: ${isolated(value)}`;
-    if (!changes && (value === "false" || value === "0")) return []; // the default
-    return !changes && value === "true" ? label : `${label}: ${valueOf(field, value)}`;
+    if (hasDefaults && (value === "false" || value === "0")) return [];
+    return hasDefaults && value === "true" ? label : `${label}: ${valueOf(field, value)}`;
   });
 }
 
 function valueOf(field: string, value: string): string {
   if (field === "keep_s") return /^\d+$/.test(value) ? keepText(Number(value)) : words.default;
+  if (field === "restriction") return (words.audit.restrictions as Texts)[value] ?? value;
   if (field.endsWith("_s")) return value === "0" ? words.off : duration(Number(value));
   if (/^\d{4}-\d\d-\d\dT/.test(value)) return briefTime(value);
-  if (/^[\d.]+$/.test(value)) return number(Number(value));
+  if (/^\d+(\.\d+)?$/.test(value)) return number(Number(value));
   const names: Texts = { ...common.roles, true: words.yes, false: words.no, user: words.member, guest: common.guest, admin: words.administrator, nobody: words.nobody, members: words.allButGuests, local: words.localMembers, everyone: words.everyone, admins: words.administrators, moderators: words.moderators };
   return names[value] ?? value;
 }

@@ -6,16 +6,17 @@ import { shownName } from "../../state/user-names.ts";
 import { briefTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { get } from "./actions.tsx";
-import { detailsOf, objectOf } from "./audit-details.ts";
+import { detailsOf } from "./audit-details.ts";
+import { objectsOf } from "./audit-objects.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, type Row } from "./list.tsx";
 import { roomLabel } from "./room-names.ts";
 
-type Entry = AuditPage["items"][number] & { users: User[] };
+type Entry = AuditPage["items"][number] & { known: User[] };
 
 async function load(_: string, after: string) {
   const { items, users, next } = await get<AuditPage>("/admin/audit", { after });
-  return { items: items.map((e) => ({ ...e, users })), next };
+  return { items: items.map((e) => ({ ...e, known: users })), next };
 }
 
 export function Audit() {
@@ -29,14 +30,14 @@ export function Audit() {
 }
 
 function row(chat: Chat, e: Entry): Row {
-  const [by, user] = [e.by, e.user].map((id) => e.users.find((u) => u.id === id));
+  const by = e.known.find((u) => u.id === e.by);
   const labels: Readonly<Record<string, string>> = words.actions;
-  const targets = [user && (user.username.startsWith("deleted-") && !user.display_name ? words.deleted : `@${user.username}`), roomLabel(chat, e.room, e.room_name), objectOf(e)];
+  const objects = objectsOf(e, e.known, roomLabel(chat, e.room, e.room_name));
   return {
     key: e.id,
     sign: by ? <Avatar id={by.id} name={shownName(by)} picture={by.avatar} /> : <Tile name="node" />,
     title: labels[e.action] ?? e.action, // a newer node may know more actions
-    tags: targets.map((t) => t && [t]),
-    details: [by ? shownName(by) : e.by ? words.deleted : e.action.startsWith("provider_") ? words.identityProvider : words.commandLine, briefTime(e.at), ...detailsOf(e)],
+    tags: [...objects.map((name): [string] => [name]), e.incomplete && [words.audit.incomplete, "bad"]],
+    details: [by ? shownName(by) : e.by ? words.deleted : e.action.startsWith("provider_") ? words.identityProvider : words.commandLine, briefTime(e.at), ...detailsOf(e), e.incomplete && words.audit.incompleteText],
   };
 }

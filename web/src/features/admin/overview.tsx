@@ -1,6 +1,6 @@
 // The first page of the area: who is here, and where they talk.
 
-import type { Account, AdminRoom } from "@klatch/client";
+import type { AdminRoom, Overview as Counted } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
@@ -10,75 +10,82 @@ import { errorText, sentence } from "../../state/error-text.ts";
 import { roomName } from "../../state/room-text.ts";
 import { pastTime } from "../../text/brief-time.ts";
 import { get, revision } from "./actions.tsx";
-import { day, number } from "./format.ts";
+import { DailyCharts } from "./daily-chart.tsx";
+import { number } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, RowView, type Row } from "./list.tsx";
 import { showMembers } from "./members.tsx";
 import { accountRow } from "./people.tsx";
 import { Problems } from "./problems.tsx";
 
-const maxPages = 5; // of 200; a larger server shows lower bounds
 const listed = 5;
-
-interface Sample<T> {
-  items: T[];
-  more: boolean;
-}
-
-async function sample<T>(path: string, filter: Record<string, string> = {}, enough = Infinity): Promise<Sample<T>> {
-  const items: T[] = [];
-  let after: string | null = "";
-  for (let i = 0; i < maxPages && after !== null && items.length < enough; i++) {
-    const page: { items: T[]; next: string | null } = await get(path, { ...filter, limit: String(Math.min(enough, 200)), after });
-    items.push(...page.items);
-    after = page.next;
-  }
-  return { items, more: after !== null };
-}
-
-const isRecent = (at = ""): boolean => Date.now() - Date.parse(at) < 7 * day * 1000;
+const maxPages = 5; // a page of ownerless rooms may be empty although there are more
+const retryTime = 1000; // the server also waits for its count
 
 export function Overview() {
-  const loaded = useSignal<[Sample<Account>, Sample<AdminRoom>] | null>(null);
+  const loaded = useSignal<Counted | null>(null);
   const error = useSignal("");
   useEffect(() => {
-    Promise.all([sample<Account>("/admin/users"), sample<AdminRoom>("/admin/rooms", { kind: "named" })]).then(
-      (both) => (loaded.value = both),
-      (e: unknown) => (error.value = sentence(errorText(e))),
-    );
-  }, []);
+    let current = true;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const show = (counted: Counted): void => {
+      if (!current) return;
+      loaded.value = counted;
+      error.value = "";
+      if (counted.counting) timer = setTimeout(load, retryTime);
+    };
+    const load = (): void => void get<Counted>("/admin/overview").then(show, (e: unknown) => (error.value = sentence(errorText(e))));
+    load();
+    return () => {
+      current = false;
+      clearTimeout(timer);
+    };
+  }, [revision.value]);
+  const status = loaded.value ? loaded.value.counting && words.usage.counting : common.loading;
   return (
     <>
       <Heading title={words.sections.overview} />
       <Problems />
-      {loaded.value ? <Figures accounts={loaded.value[0]} rooms={loaded.value[1]} /> : <p class="soft" role="status">{error.value || common.loading}</p>}
+      <p class="soft overview-status" role="status">{error.value || status}</p>
+      {loaded.value && <Figures {...loaded.value} />}
     </>
   );
 }
 
-function Figures({ accounts, rooms }: { accounts: Sample<Account>; rooms: Sample<AdminRoom> }) {
-  const people = accounts.items.filter((a) => !a.bot && !a.deleted && !a.disabled).sort((a, b) => b.created_at.localeCompare(a.created_at));
-  const active = rooms.items.filter((r) => isRecent(r.last?.at)).sort((a, b) => b.last!.at.localeCompare(a.last!.at));
+function Figures({ totals, days, counted_at: at, newest_people: people, recent_rooms: rooms }: Counted) {
+  if (!totals || !at) return null;
   const figures = [
-    [words.sections.people, people.length, accounts.more],
-    [words.newThisWeek, people.filter((a) => isRecent(a.created_at)).length, accounts.more],
-    [words.activeThisWeek, active.length, rooms.more],
+    [words.sections.people, totals.people],
+    [words.newThisWeek, totals.new_people],
+    [words.activeThisWeek, totals.active_rooms],
   ] as const;
   return (
     <div class="overview" data-testid="overview">
       <div class="panels">
-        {figures.map(([title, count, more]) => (
+        {figures.map(([title, count]) => (
           <section key={title} class="panel">
             <h2>{title}</h2>
-            <p class="figure">{number(count)}{more && "+"}</p>
+            <p class="figure">{number(count)}</p>
           </section>
         ))}
+        {days.length > 0 && <DailyCharts days={days} at={at} />}
       </div>
       <Ownerless />
-      <Rows title={words.recentActivity} rows={active.slice(0, listed).map(roomRow)} />
-      {!accounts.more && <Rows title={words.newestPeople} rows={people.slice(0, listed).map(accountRow)} />}
+      <Rows title={words.recentActivity} rows={rooms.map(roomRow)} />
+      <Rows title={words.newestPeople} rows={people.map(accountRow)} />
     </div>
   );
+}
+
+async function firstOwnerless(): Promise<AdminRoom[]> {
+  const items: AdminRoom[] = [];
+  let after: string | null = "";
+  for (let i = 0; i < maxPages && after !== null && items.length < listed; i++) {
+    const page: { items: AdminRoom[]; next: string | null } = await get("/admin/rooms", { kind: "ownerless", limit: String(listed), after });
+    items.push(...page.items);
+    after = page.next;
+  }
+  return items;
 }
 
 /** The first rooms that need an owner. The list of rooms has a filter for all of them. */
@@ -87,8 +94,8 @@ function Ownerless() {
   const rooms = useSignal<AdminRoom[]>([]);
   useEffect(() => {
     let current = true;
-    sample<AdminRoom>("/admin/rooms", { kind: "ownerless" }, listed).then(
-      ({ items }) => current && (rooms.value = items),
+    firstOwnerless().then(
+      (items) => current && (rooms.value = items),
       () => undefined, // the overview works without this list
     );
     return () => void (current = false);
