@@ -179,10 +179,12 @@ func TestNewcomerStartsNothing(t *testing.T) {
 			t.Errorf("got %v, want the newcomer's refusal", err)
 		}
 	}
-	x.Shows(cyd, "getRights", `"rights":[],"no_direct_rooms":true`, true)
+	x.Shows(cyd, "getRights", "create_room", false)
+	x.Shows(cyd, "getRights", "no_direct_rooms", true)
 	x.Shows(cyd, "getRoomRights", "add_members", false)
-	x.Shows(cyd, "getRoomRights", "set_topic", true)
-	x.Succeeds(rooms.SetMember(ctx, x.Engine, x.Bob, x.Tea, x.Root.User, engine.RoleMember))
+	x.set(engine.PermitAddMembers, engine.ForNewcomers)
+	x.Shows(cyd, "getRoomRights", "add_members", true)
+	x.Succeeds(rooms.SetMember(ctx, x.Engine, x.Cyd, x.Tea, x.Root.User, engine.RoleMember))
 
 	direct, _, err := rooms.DirectRoom(ctx, x.Engine, x.Bob, []engine.ID{x.Cyd.User})
 	x.Must(err)

@@ -77,7 +77,7 @@ func SetMember(ctx context.Context, e *engine.Engine, who *engine.Identity, room
 		return e.Settled(ctx)
 	}
 	if a == engine.ActInvite {
-		err = OrAsMember(e, who, room, err)
+		err = orByRoomRule(e, who, room, err)
 	} else if err == nil {
 		err = checkRole(e, who.User, r, user, had, role)
 	}

@@ -73,13 +73,14 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		return rights, 0, nil
 	}
 	if !slices.Contains(rights, "change_room") {
-		err := OrAsMember(e, who, room, engine.ErrForbidden)
-		switch {
-		case err == nil && adds:
-			rights = append(rights, "add_members", "set_topic")
-		case err == nil:
+		err := orByRoomRule(e, who, room, engine.ErrForbidden)
+		if err == nil && adds {
+			rights = append(rights, "add_members")
+		}
+		err = OrAsMember(e, who, room, engine.ErrForbidden)
+		if err == nil {
 			rights = append(rights, "set_topic")
-		case !engine.Denied(err):
+		} else if !engine.Denied(err) {
 			return nil, 0, err
 		}
 	}
@@ -125,13 +126,13 @@ func MembersManage(e *engine.Engine, room engine.ID) (bool, error) {
 }
 
 // OrAsMember returns the result of a check of rights, but lifts a refusal if the room has
-// RuleMembersManage and the caller may post in it. The rule does not apply to guests and newcomers, or in app mode.
+// RuleMembersManage and the caller may post in it. The rule does not apply to guests or newcomers, or in app mode.
 func OrAsMember(e *engine.Engine, who *engine.Identity, room engine.ID, checked error) error {
-	if !errors.Is(checked, engine.ErrForbidden) || e.AppMode() || e.IsGuest(who.User) {
-		return checked
+	if checked == nil {
+		return nil
 	}
-	if on, err := MembersManage(e, room); err != nil || !on {
-		return engine.FirstError(err, checked)
+	if err := orByRoomRule(e, who, room, checked); err != nil {
+		return err
 	}
 	probation, err := e.ProbationOf(e.Store(), who.User)
 	if err != nil {
@@ -139,6 +140,21 @@ func OrAsMember(e *engine.Engine, who *engine.Identity, room engine.ID, checked 
 	}
 	if probation.Active {
 		return probation.Refusal("manage rooms")
+	}
+	return nil
+}
+
+// orByRoomRule is OrAsMember for adding people, where engine.PermitAddMembers decides about newcomers.
+func orByRoomRule(e *engine.Engine, who *engine.Identity, room engine.ID, checked error) error {
+	if !errors.Is(checked, engine.ErrForbidden) || e.AppMode() || e.IsGuest(who.User) {
+		return checked
+	}
+	on, err := MembersManage(e, room)
+	if err != nil {
+		return err
+	}
+	if !on {
+		return checked
 	}
 	_, err = e.Authorize(who, room, engine.RightPost)
 	return err
