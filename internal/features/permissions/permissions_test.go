@@ -99,6 +99,14 @@ func TestEachValueAdmitsItsRanks(t *testing.T) {
 	}
 }
 
+func TestRightsFollowTheTable(t *testing.T) {
+	x := newServer(t)
+	x.Shows(enginetest.As(x.Bob), "getRights", `["create_room"]`, true)
+	x.set(engine.PermitCreateRooms, engine.ForModerators)
+	x.set(engine.PermitInvite, engine.ForMembers)
+	x.Shows(enginetest.As(x.Bob), "getRights", `["invite"]`, true)
+}
+
 func TestInvalidChanges(t *testing.T) {
 	x := newServer(t)
 	for _, row := range []string{"invite newcomer", "create_rooms guest", "rename guest", "upload local", "upload admins", "fly member"} {

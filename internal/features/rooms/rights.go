@@ -76,6 +76,8 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		err := orByRoomRule(e, who, room, engine.ErrForbidden)
 		if err == nil && adds {
 			rights = append(rights, "add_members")
+		} else if err != nil && !engine.Denied(err) {
+			return nil, 0, err
 		}
 		err = OrAsMember(e, who, room, engine.ErrForbidden)
 		if err == nil {
@@ -102,11 +104,13 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 
 // ServerRights returns what the caller may do outside of rooms.
 func ServerRights(e *engine.Engine, who *engine.Identity) (rights []engine.RightName, err error) {
-	createsRooms := func(who *engine.Identity) error { return e.May(e.Store(), who, engine.PermitCreateRooms) }
+	may := func(p engine.Permission) func(*engine.Identity) error {
+		return func(who *engine.Identity) error { return e.May(e.Store(), who, p) }
+	}
 	for _, r := range []struct {
 		name  engine.RightName
 		check func(*engine.Identity) error
-	}{{"create_room", createsRooms}, {"moderate", e.Moderates}, {"administer", e.Administers}} {
+	}{{"create_room", may(engine.PermitCreateRooms)}, {"invite", may(engine.PermitInvite)}, {"moderate", e.Moderates}, {"administer", e.Administers}} {
 		if err := r.check(who); err == nil {
 			rights = append(rights, r.name)
 		} else if !engine.Denied(err) {

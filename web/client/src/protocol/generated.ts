@@ -972,9 +972,9 @@ export interface CommunityProfile {
 export interface CommunitySettings {
   /** Says who may create an account: everybody, people with an invitation, or nobody */
   registration: "open" | "invite" | "closed";
-  /** Who may create rooms that are not direct */
+  /** Everyone if members have the permission create_rooms. /admin/permissions has the exact rank */
   create_rooms: "everyone" | "admins";
-  /** Says whose @room notifies a room that is not direct. Administrators and bots count as moderators */
+  /** Everyone if members have the permission notify_many */
   mention_everyone: "everyone" | "moderators";
   /** The accent of the web client, as #rrggbb. The client makes it darker or lighter where contrast needs that */
   color?: string;
@@ -1562,6 +1562,9 @@ export interface LaterList {
   items: LaterItem[];
   next: string | null;
 }
+
+/** A rank, with those above it. except_newcomers includes guests. local is all but guests, unless they have used single sign-on */
+export type LeastRank = "guest" | "except_newcomers" | "newcomer" | "local" | "member" | "moderator" | "admin" | "nobody";
 
 /** The size of a linked GIF, in pixels */
 export interface LinkAnimation {
@@ -2447,6 +2450,34 @@ export interface PeerStats {
   older?: boolean;
 }
 
+/** A row of the table of who may do what; see docs/run/policy.md. Later versions may add some */
+export type Permission = "create_rooms" | "invite" | "add_members" | "upload" | "start_direct" | "notify_many" | "edit_own" | "delete_own" | "rename" | "choose_name" | "delete_account" | "delete_messages";
+
+/** Sets one row of the table */
+export interface PermissionChange {
+  permission: Permission;
+  /** One of the row's choices */
+  least_rank: LeastRank;
+}
+
+/** The whole table */
+export interface PermissionList {
+  items: PermissionRule[];
+  next: null;
+}
+
+/** A row of the table of who may do what */
+export interface PermissionRule {
+  permission: Permission;
+  /** The value in force */
+  least_rank: LeastRank;
+  default: LeastRank;
+  /** The values that can be set */
+  choices: LeastRank[];
+  /** Set if app mode, or this node's --app-disable, reserves the permission for administrators */
+  raised_by?: "app_mode" | "app_disable";
+}
+
 /** A user with their profile. That is empty if the account is inactive or banned, or the caller blocks it */
 export interface Person {
   user: User;
@@ -2903,7 +2934,7 @@ export interface RetentionRoom {
 }
 
 /** Something that a user may do; see docs/reference/permissions.md. Later versions may add some */
-export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_private" | "make_public" | "add_members" | "set_roles" | "remove_members" | "archive_room" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "moderate" | "administer";
+export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_private" | "make_public" | "add_members" | "set_roles" | "remove_members" | "archive_room" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "invite" | "moderate" | "administer";
 
 /** What the server would let the caller do */
 export interface Rights {
@@ -2922,10 +2953,14 @@ export interface Rights {
   factor_missing?: boolean;
   /** Set if the room lets members add people, pin and set the topic */
   members_manage?: boolean;
+  /** How many other people a message of the caller may mention in the room, together with its edits. Mentions that would exceed it notify nobody. Absent if the server sets no such limit for the caller */
+  mention_limit?: number;
   /** Set outside of rooms while the caller is one. The notice trusted reports its end */
   newcomer?: NewcomerRights;
-  /** Set outside of rooms if the app has turned direct rooms off for the caller */
+  /** Set outside of rooms if the caller may not start direct rooms */
   no_direct_rooms?: boolean;
+  /** Set outside of rooms if the caller may not upload files */
+  no_uploads?: boolean;
   /** How long slow mode makes the caller's next post wait */
   post_in_ms?: number;
 }
