@@ -48,15 +48,20 @@ test("the audit log has words for every action", () => {
   expect(actions.filter((a) => !(a in words.actions))).toEqual([]);
 });
 
+/** Returns a value of a field's type. Text is an IP address, which is easily taken for a number. */
+function sample(schema: Schema): string {
+  const types = [resolved(schema).type].flat();
+  if (types.includes("boolean")) return "true";
+  return types.includes("integer") || types.includes("number") ? "3600" : "203.0.113.5";
+}
+
 test.each(Object.entries({ en, de, es, fr, ar }))("every field of every action has words in %s", (_, catalogue) => {
   Object.assign(words, catalogue);
-  const wrong = changes.flatMap(([action, fields]) =>
-    Object.entries(fields).flatMap(([field, schema]) => {
-      const types = [resolved(schema).type].flat();
-      const value = types.includes("boolean") ? "true" : types.includes("integer") || types.includes("number") ? "3600" : "203.0.113.5";
-      const [text = ""] = notDetails.includes(field) ? [] : detailsOf({ action, details: { [field]: value } });
-      return text.startsWith(field.replaceAll("_", " ")) || /NaN|undefined/.test(text) ? `${action}: ${text}` : [];
-    }),
-  );
+  const wrong = changes.flatMap(([action, schemas]) => {
+    const fields = Object.keys(schemas).filter((field) => !notDetails.includes(field));
+    const texts = detailsOf({ action, details: Object.fromEntries(fields.map((field) => [field, sample(schemas[field]!)])) });
+    const isWrong = (text: string): boolean => /NaN|undefined/.test(text) || fields.some((field) => text.startsWith(field.replaceAll("_", " ")));
+    return texts.filter(isWrong).map((text) => `${action}: ${text}`);
+  });
   expect(wrong).toEqual([]);
 });
