@@ -308,3 +308,31 @@ func TestSlowCount(t *testing.T) {
 		expect("during the retry, which the end of the test interrupts", true, shownDays, 1)
 	})
 }
+
+// The store continues a long scan with a new iterator, and hides a post that another node has accepted too.
+func TestEachPostCountsOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		here, there := openSite(t), openSite(t)
+		ann := &engine.Identity{User: here.AddUser("ann").User}
+		room := here.AddRoom("tea", ann)
+		there.Learn(here.Node)
+		there.clock.Forward(time.Second)
+		for _, s := range []*site{here, there} {
+			_, _, err := s.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "once", Nonce: "n"})
+			s.Must(err)
+		}
+		here.Learn(there.Node)
+		const many = 25_000
+		here.Succeeds(here.Write(t.Context(), func(b *engine.Batch) error {
+			for range many {
+				if err := b.Append(&engine.Event{Kind: engine.KindPosted, Room: room, User: ann.User, Payload: &engine.Posted{Body: "x"}}); err != nil {
+					return err
+				}
+			}
+			return nil
+		}))
+		if today := here.overview().Days[shownDays-1]; today.Posts != many+1 || today.People != 1 {
+			t.Errorf("today has %+v", today)
+		}
+	})
+}
