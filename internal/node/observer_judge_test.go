@@ -99,6 +99,8 @@ func (h *observedHistory) forbids(v sight, m *marker) string {
 		return "is of a stranger"
 	case m.category != nil && v.reader != nil && !v.reader.admin && (!m.category.members[v.reader] || h.before(v, m.category.deleted)):
 		return "is a category without a room of the reader"
+	case v.way == "adminListAudit" && v.reader.admin && m.room != nil && m.text == m.room.name.text: // admin.md: until an erasure
+		return ""
 	case m.room != nil && h.before(v, m.room.deleted):
 		return "is of a deleted room"
 	case m.message != nil && h.before(v, m.message.removed):
