@@ -141,7 +141,7 @@ func (s *staff) check(ctx context.Context) string {
 	case s.demoted && deputy != "user":
 		s.wrong("after partition %d, a moderator whose demotion was acknowledged has the role %s", s.partitions, deputy)
 	}
-	return fmt.Sprintf("roles changed in the partition: the deputy is %s, the rival %s", deputy, rival)
+	return fmt.Sprintf("roles changed in the partition: the deputy is %s (demotion acknowledged: %v), the rival %s", deputy, s.demoted, rival)
 }
 
 // agreedRole returns a user's role, if every node shows the same one and enforces it.
