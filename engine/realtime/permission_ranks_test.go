@@ -25,9 +25,7 @@ const (
 var notForNewcomers = []string{"POST /api/v1/rooms", "POST /api/v1/rooms/direct"}
 
 func (s *scene) makeNewcomer(a account) {
-	_, err := s.engine.Write(testContext(s.t), func(b *engine.Batch) error {
-		return engine.Probations.SetIn(b, engine.OfUser(a.ID), engine.ProbationJoined, a.ID.Time())
-	})
+	_, err := s.engine.Write(testContext(s.t), func(b *engine.Batch) error { return b.MakeNewcomer(a.ID) })
 	noError(s.t, err)
 }
 
@@ -46,7 +44,7 @@ func (s *scene) rankedVictim(p permission) account {
 	return victim
 }
 
-// moderatorMay reports whether a moderator of the server who is not in the room succeeds. Both outcomes are checked.
+// moderatorMay reports whether a moderator of the server who is not in the room succeeds.
 func (p permission) moderatorMay(kind int) bool {
 	may := func(who string) bool { return succeeds(p.cells[who][kind]) }
 	hidden := p.inRoom() && roomKinds[kind] != "public"

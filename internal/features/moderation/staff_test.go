@@ -40,9 +40,7 @@ func (x *staffed) setRole(who *engine.Identity, role string) {
 
 func (x *staffed) addNewcomer(name string) *engine.Identity {
 	who := x.AddUser(name)
-	x.Succeeds(x.Write(x.T.Context(), func(b *engine.Batch) error {
-		return engine.Probations.SetIn(b, engine.OfUser(who.User), engine.ProbationJoined, who.User.Time())
-	}))
+	x.Succeeds(x.Write(x.T.Context(), func(b *engine.Batch) error { return b.MakeNewcomer(who.User) }))
 	return who
 }
 
