@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -271,7 +272,7 @@ func TestCreateBySubjectAndKey(t *testing.T) {
 		if again := add(accounts.NewAccount{Subject: "auth0|7", Username: "other"}); again != first || first.Subject != "auth0|7" {
 			a.t.Errorf("%+v, then %+v", first, again)
 		}
-		if again := a.create(rooms.NewRoom{Key: "Orders/7", Title: "Red bike"}); again != room || room.Key != "Orders/7" || !a.Position().Equal(before) {
+		if again := a.create(rooms.NewRoom{Key: "Orders/7", Title: "Red bike"}); !reflect.DeepEqual(again, room) || room.Key != "Orders/7" || !a.Position().Equal(before) {
 			a.t.Errorf("%+v, then %+v", room, again)
 		}
 		token := a.token("auth0|7", "key:Orders/7")
