@@ -31,7 +31,7 @@ func TestPermissionsReachOpenTabs(t *testing.T) {
 	a.call("PATCH", "/admin/permissions", map[string]string{"permission": "rename", "least_rank": "nobody"}, nil)
 	ada.Until("see a change from elsewhere", `document.querySelector("[name=rename]").value === "nobody"`)
 	ada.Click("Save")
-	ada.Until("have saved", `document.querySelector(".form-actions .saved")?.textContent === "Saved"`)
+	ada.Until("have saved", `document.querySelector(".form-actions .saved")?.textContent === "Saved."`)
 	ada.inspect("permissions")
 
 	bob.Until("be offered none of them", buttons, 0)
@@ -42,5 +42,5 @@ func TestPermissionsReachOpenTabs(t *testing.T) {
 	bob.toasted("You can’t upload files on this server.")
 
 	ada.section("Audit log")
-	ada.rowSays("Who can upload files", "Moderators and administrators")
+	ada.rowSays("Permission changed", "Who can notify many people: Moderators and administrators")
 }

@@ -17,7 +17,7 @@ func TestSelfServiceSettings(t *testing.T) {
 	ada.pickOption("rename", "nobody")
 	ada.pickOption("delete_messages", "nobody")
 	ada.Click("Save")
-	ada.Until("have saved", `document.querySelector(".form-actions .saved")?.textContent === "Saved"`)
+	ada.Until("have saved", `document.querySelector(".form-actions .saved")?.textContent === "Saved."`)
 	ada.section("Settings")
 	ada.Fill("mail_domains", "example.org")
 	ada.inspect("self-service")

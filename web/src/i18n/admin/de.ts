@@ -532,7 +532,7 @@ export const words: AdminWords = {
   resetFactorsText: "Das entfernt Passkeys, Authenticator-App und Wiederherstellungscodes und meldet die Person ab. Vergewissere dich, dass die Bitte wirklich von ihr stammt.",
   whoMentionsEveryone: "Wer viele Personen benachrichtigen darf",
   policy: {
-    text: "Wer auf diesem Server was darf. Zusätzlich gilt die Rolle im jeweiligen Raum.",
+    text: "Wer auf diesem Server was darf. Gäste und Neulinge stehen unter den Mitgliedern. Zusätzlich gilt die Rolle im jeweiligen Raum.",
     rows: {
       invite: "Wer Personen auf den Server einladen darf",
       add_members: "Wer Personen zu Räumen hinzufügen darf",
@@ -543,7 +543,7 @@ export const words: AdminWords = {
     },
     ranks: {
       except_newcomers: "Alle außer Neulingen",
-      member: "Alle außer Gästen und Neulingen",
+      member: "Mitglieder und höher",
       moderator: "Moderatoren und Administratoren",
     },
     hints: {

@@ -530,7 +530,7 @@ export const en = {
   resetFactorsText: "This removes their passkeys, authenticator app and recovery codes, and signs them out. Make sure the request really came from them.",
   whoMentionsEveryone: "Who can notify many people",
   policy: {
-    text: "Who can do what on this server. A person’s role in a room applies in addition.",
+    text: "Who can do what on this server. Guests and newcomers rank below members. A person’s role in a room applies in addition.",
     rows: {
       invite: "Who can invite people to the server",
       add_members: "Who can add people to rooms",
@@ -541,7 +541,7 @@ export const en = {
     },
     ranks: {
       except_newcomers: "Everyone but newcomers",
-      member: "Everyone but guests and newcomers",
+      member: "Members and above",
       moderator: "Moderators and administrators",
     },
     hints: {

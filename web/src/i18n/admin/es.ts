@@ -532,7 +532,7 @@ export const words: AdminWords = {
   resetFactorsText: "Se quitan sus llaves de acceso, su aplicación y sus códigos de recuperación, y se cierran sus sesiones. Asegúrate de que la petición es realmente suya.",
   whoMentionsEveryone: "Quién puede notificar a muchas personas",
   policy: {
-    text: "Quién puede hacer qué en este servidor. Además se aplica el rol de cada persona en la sala.",
+    text: "Quién puede hacer qué en este servidor. Los invitados y los recién llegados están por debajo de los miembros. Además se aplica el rol de cada persona en la sala.",
     rows: {
       invite: "Quién puede invitar a personas al servidor",
       add_members: "Quién puede añadir personas a las salas",
@@ -543,7 +543,7 @@ export const words: AdminWords = {
     },
     ranks: {
       except_newcomers: "Todos salvo los recién llegados",
-      member: "Todos salvo invitados y recién llegados",
+      member: "Miembros y superiores",
       moderator: "Moderadores y administradores",
     },
     hints: {

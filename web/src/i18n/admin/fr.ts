@@ -532,7 +532,7 @@ export const words: AdminWords = {
   resetFactorsText: "Ses clés d’accès, son application et ses codes de récupération seront supprimés, et ses sessions fermées. Vérifiez que la demande vient bien de cette personne.",
   whoMentionsEveryone: "Qui peut notifier de nombreuses personnes",
   policy: {
-    text: "Qui peut faire quoi sur ce serveur. Le rôle de chacun dans un salon s’applique en plus.",
+    text: "Qui peut faire quoi sur ce serveur. Les invités et les nouveaux sont en dessous des membres. Le rôle de chacun dans un salon s’applique en plus.",
     rows: {
       invite: "Qui peut inviter des personnes sur le serveur",
       add_members: "Qui peut ajouter des personnes aux salons",
@@ -543,7 +543,7 @@ export const words: AdminWords = {
     },
     ranks: {
       except_newcomers: "Tout le monde sauf les nouveaux",
-      member: "Tout le monde sauf invités et nouveaux",
+      member: "Membres et au-dessus",
       moderator: "Modérateurs et administrateurs",
     },
     hints: {
