@@ -175,7 +175,7 @@ func TestI9Barred(t *testing.T) {
 				_, _, err := accounts.ChangeAccount(bg, n.Engine, engine.TheOperator, u, accounts.AccountChange{Disabled: ref(false)})
 				return err
 			},
-			engine.CodeUnauthorized, engine.CodeUnauthorized,
+			engine.CodeUnauthorized, engine.CodeForbidden,
 		},
 		"banned": {
 			func(u engine.ID) error {

@@ -33,7 +33,7 @@ type Claims struct {
 	Admin   bool      `json:"admin,omitempty"` // an invite that makes an administrator
 	Setup   bool      `json:"setup,omitempty"` // only for the first administrator
 	Uses    int       `json:"uses,omitempty"`  // how many people may use an invite; 0: one
-	By      ID        `json:"by,omitzero"`     // the administrator who made a link for a new password; zero: the operator
+	By      ID        `json:"by,omitzero"`     // who made a link for a new password, or an invite of their own; zero: the operator
 	File    string    `json:"file,omitempty"`  // the hash of the name of the file that it reads
 	Rate    float64   `json:"rate,omitempty"`  // see BotToken
 	Expires time.Time `json:"exp"`

@@ -207,7 +207,7 @@ type Invitation struct {
 	Note      string `json:"note"`
 	CreatedAt Time   `json:"created_at"`
 	ExpiresAt Time   `json:"expires_at"`
-	By        ID     `json:"by,omitzero"` // the administrator who created it; absent if the operator did
+	By        ID     `json:"by,omitzero"` // who created it; absent if the operator did
 	Used      bool   `json:"used"`        // as many people as may use it have done so
 	Revoked   bool   `json:"revoked"`
 

@@ -74,7 +74,7 @@ func TestI9BannedUser(t *testing.T) {
 		t.Fatal(err)
 	}
 	ann.do("GET", "/rooms/garden/messages", nil).refused(401, engine.CodeUnauthorized)
-	n.anonymous(t).do("POST", "/login", `{"username":"ann","password":"correct horse"}`).refused(401, engine.CodeUnauthorized)
+	n.anonymous(t).do("POST", "/login", `{"username":"ann","password":"correct horse"}`).refused(403, engine.CodeForbidden)
 }
 
 // An archived room says so in each answer, as documented, and refuses what changes it.

@@ -37,6 +37,13 @@ func walkEmail(t *testing.T, n *node, admin caller) {
 	admin.do("POST", "/admin/invites", `{"guest_rooms":["for-gus"],"email":"gus@example.org"}`).want(201)
 	gus.do("POST", "/me/invites", texts{"invite": box.Token()}).want(200)
 
+	gus.do("POST", "/me/invitations", nil).refused(403, engine.CodeForbidden)
+	var own struct{ ID string }
+	admin.do("POST", "/me/invitations", `{"note":"for hal"}`).want(201).into(&own)
+	admin.do("GET", "/me/invitations", nil).want(200)
+	gus.do("DELETE", "/me/invitations/"+own.ID, nil).refused(404, engine.CodeNotFound)
+	admin.do("DELETE", "/me/invitations/"+own.ID, nil).want(204)
+
 	lea := n.user(t, "lea")
 	admin.do("PATCH", "/admin/self-service", `{"mail_domains":"example.org"}`).want(200)
 	admin.do("GET", "/admin/self-service", nil).want(200)

@@ -284,9 +284,22 @@ func (s *scene) invitation(p permission) string {
 	if !strings.Contains(p.target, "{invite}") {
 		return ""
 	}
+	if strings.HasPrefix(p.target, "/api/v1/me/") {
+		return s.ownInvitation().String()
+	}
 	_, i, _, err := invites.Invite(testContext(s.t), s.engine, engine.TheOperator, invites.NewInvite{Lifetime: time.Hour})
 	noError(s.t, err)
 	return i.ID.String()
+}
+
+// ownInvitation returns a new invitation of the caller or, if they may have none, the ID of something else.
+func (s *scene) ownInvitation() engine.ID {
+	r, w := httptest.NewRequest("POST", "/api/v1/me/invitations", nil), httptest.NewRecorder()
+	r.Header.Set("Authorization", "Bearer "+s.caller.token)
+	(*s.front.Load()).ServeHTTP(w, r)
+	var made struct{ ID engine.ID }
+	noError(s.t, json.Unmarshal(w.Body.Bytes(), &made))
+	return cmp.Or(made.ID, s.author.ID)
 }
 
 func (s *scene) inviteCode(p permission) string {

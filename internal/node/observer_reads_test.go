@@ -123,7 +123,7 @@ const (
 	operationsWithoutContent = `describe healthz readyz getCommunity getLogo listEmoji getEmojiImage getAvatar getLinkAnimation getRoomAvatar getRights getRoomRights
 		getProviderLink listSessions login logout setPassword checkInvite setAvatar setRoomAvatar beginProviderLink unlinkProvider
 		revokeSession signURLs createUpload discardUpload getUpload continueUpload adminGetCommunity adminSetLogo adminListEmoji
-		adminSetEmoji adminListInvites adminListIncomingWebhooks adminListProviderMoves adminGetProviderLink beginSecondStep
+		adminSetEmoji listOwnInvites adminListInvites adminListIncomingWebhooks adminListProviderMoves adminGetProviderLink beginSecondStep
 		finishSecondStep adminGetFactorRequirement adminGetWelcome adminListProblems adminListPresence getPause adminGetRoomRetention adminGetLinkPreviews adminGetEmail
 		checkPasswordLink requestPasswordReset getAccount adminListSessions adminSetUserAvatar client.append client.delete
 		client.edit client.finish client.follow client.join client.leave client.post client.react client.read client.read_thread

@@ -29,6 +29,20 @@ func (w *costWorld) emailRows() []costRow {
 			n.decode(costCall{method: "POST", path: "/admin/invites", operator: true, body: costBody{"guest_rooms": []string{"room-00000"}}, status: http.StatusCreated}, &made)
 			return costBody{"invite": made.Code}
 		}),
+		own("listOwnInvites", "GET", "/me/invitations", http.StatusOK, none),
+		own("addOwnInvite", "POST", "/me/invitations", http.StatusCreated, func(n *costNode, name string) any {
+			n.do(costCall{method: "PATCH", path: "/admin/users/" + name, operator: true, body: costBody{"role": "admin"}})
+			return costBody{}
+		}),
+		{op: "revokeOwnInvite", ask: func(n *costNode, i int) costCall {
+			var inviter struct{ Token string }
+			var made struct{ ID string }
+			name := fmt.Sprint("inviter-", i)
+			n.decode(costCall{method: "POST", path: "/register", body: costBody{"username": name, "password": costPassword}, status: http.StatusCreated}, &inviter)
+			n.do(costCall{method: "PATCH", path: "/admin/users/" + name, operator: true, body: costBody{"role": "admin"}})
+			n.decode(costCall{method: "POST", path: "/me/invitations", token: inviter.Token, status: http.StatusCreated}, &made)
+			return costCall{method: "DELETE", path: "/me/invitations/" + made.ID, token: inviter.Token, status: http.StatusNoContent}
+		}},
 		own("deleteMe", "POST", "/me/deletion", http.StatusNoContent, func(_ *costNode, name string) any { return costBody{"username": name} }),
 		w.call("requestPasswordReset", "", http.StatusNoContent, "POST", costPath("/password/reset"), func(int) any { return costBody{"email": "nobody@example.org"} }),
 		{op: "checkPasswordLink", ask: func(n *costNode, _ int) costCall {

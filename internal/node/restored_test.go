@@ -43,7 +43,7 @@ func TestRestoredMemberWaits(t *testing.T) {
 			}
 			p.a.startAgain(p.aFlags)
 			restored.awaitReadyz(http.StatusOK)
-			restored.wantSignIn("eve", http.StatusUnauthorized)
+			restored.wantSignIn("eve", http.StatusForbidden)
 		})
 	}
 }

@@ -81,7 +81,7 @@ func Register(ctx context.Context, e *engine.Engine, r Registering) (engine.User
 			return err
 		}
 		if newcomer {
-			if err := b.MakeNewcomer(id); err != nil {
+			if err := invites.MakeNewcomer(b, id); err != nil {
 				return err
 			}
 		}
@@ -98,8 +98,33 @@ func Register(ctx context.Context, e *engine.Engine, r Registering) (engine.User
 	return u, token, receipt, engine.FirstError(err, secondStep)
 }
 
-// errPassword is also the answer for a disabled account.
+// errPassword is also the answer for a deleted account.
 var errPassword = &engine.Error{Code: engine.CodeUnauthorized, Message: "the username or the password is wrong"}
+
+// errSignInDisabled is only for somebody who has given the right password.
+var errSignInDisabled = &engine.Error{
+	Code: engine.CodeForbidden, Message: "this account is disabled: ask an administrator to enable it",
+	Fields: []engine.FieldError{{Field: "user", Code: "disabled"}},
+}
+
+// checkSignIn returns why an account whose password is right cannot sign in, if so.
+func checkSignIn(e *engine.Engine, user engine.ID) error {
+	if err := checkProvider(e.Store(), user); err != nil {
+		return err
+	}
+	err := e.CheckAccount(user)
+	if !errors.Is(err, engine.ErrUnauthorized) {
+		return err
+	}
+	standing, err := e.Store().Standing(user)
+	if err != nil {
+		return err
+	}
+	if standing.Disabled && !standing.Deleted {
+		return errSignInDisabled
+	}
+	return errPassword
+}
 
 // Login checks a password and signs the user in. agent is the program that signs in (see
 // SignIn). The error does not reveal whether the user exists.
@@ -121,10 +146,7 @@ func Login(ctx context.Context, e *engine.Engine, username, password, agent stri
 	if !PasswordMatches(ctx, e, password, phc) {
 		return engine.User{}, "", errPassword
 	}
-	if err := engine.FirstError(checkProvider(e.Store(), id), e.CheckAccount(id)); err != nil {
-		if errors.Is(err, engine.ErrUnauthorized) {
-			err = errPassword
-		}
+	if err := checkSignIn(e, id); err != nil {
 		return engine.User{}, "", err
 	}
 	if err := CheckConfirmed(e, e.Store(), id); err != nil {

@@ -41,6 +41,9 @@ func accept(ctx context.Context, c *feature.Call, in GuestInvitation) (out Accep
 		if invite.Uses > 1 {
 			return TakeInvite(b, c.Who.User, invite.ID)
 		}
+		if err := noteRecipient(b, c.Who.User, invite); err != nil {
+			return err
+		}
 		return revoke(b, invite.ID, engine.Time(invite.Expires.UnixMilli())) // only a new account can mark it as used
 	})
 	if err == nil {

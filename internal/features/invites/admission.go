@@ -39,22 +39,40 @@ func errInvalid(err error) error {
 	return &engine.Error{Code: engine.CodeForbidden, Message: "the invite is not valid or has expired", Fields: []engine.FieldError{{Field: "invite", Code: "expired"}}, Err: err}
 }
 
-// CheckInviter refuses an invite whose creator is no longer an administrator, so that people who
-// lose the role also lose the invites that they made. It accepts an invite whose creator
-// this node does not know yet.
+var errCreator = &engine.Error{
+	Code: engine.CodeForbidden, Message: "the person who made the invite may no longer invite others",
+	Fields: []engine.FieldError{{Field: "invite", Code: "revoked"}},
+}
+
+// CheckInviter refuses an invite whose creator could no longer create it, so that people who lose the
+// right also lose the invites that they made. It accepts a token that this node does not know yet.
 func CheckInviter(e *engine.Engine, in engine.Reader, c engine.Claims) error {
 	if c.ID.IsZero() || c.Setup {
 		return nil
 	}
 	made, err := e.Store().Invitation(c.ID)
-	if errors.Is(err, engine.ErrNotFound) {
+	if err != nil {
+		return engine.IgnoreNotFound(err)
+	}
+	return checkCreator(e, in, made)
+}
+
+func checkCreator(e *engine.Engine, in engine.Reader, i engine.Invitation) error {
+	if i.By.IsZero() {
 		return nil
 	}
-	if err == nil && !made.By.IsZero() {
-		err = e.AdministersIn(in, &engine.Identity{User: made.By})
+	_, own, err := ownRecordOf(in, i)
+	if err != nil {
+		return err
 	}
-	if errors.Is(err, engine.ErrForbidden) {
-		err = &engine.Error{Code: engine.CodeForbidden, Message: "the person who made the invite may no longer invite others", Fields: []engine.FieldError{{Field: "invite", Code: "revoked"}}}
+	creator := &engine.Identity{User: i.By}
+	if own {
+		err = mayInvite(e, in, creator)
+	} else {
+		err = e.AdministersIn(in, creator)
+	}
+	if errors.Is(err, engine.ErrForbidden) || errors.Is(err, engine.ErrUnauthorized) {
+		return errCreator
 	}
 	return err
 }

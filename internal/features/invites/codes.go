@@ -64,19 +64,44 @@ func openInviteToken(ctx context.Context, e *engine.Engine, token string) (engin
 }
 
 func openInviteCode(e *engine.Engine, code string) (engine.Claims, error) {
-	id, found, err := inviteCodes.GetOf(e.Store(), engine.ID{}, inviteCodeKey(code))
-	var guest []engine.ID
-	if err == nil && !found {
-		id, guest, err = findGuestCode(e.Store(), code)
-	}
+	c, err := findCode(e.Store(), code)
 	if err != nil {
 		return engine.Claims{}, err
 	}
-	i, err := e.Store().Invitation(id)
-	if err != nil || !e.Now().Before(i.ExpiresAt.Std()) {
-		return engine.Claims{}, engine.FirstError(err, engine.ErrToken)
+	i, err := e.Store().Invitation(c.ID)
+	if err != nil {
+		return engine.Claims{}, err
 	}
-	return engine.Claims{ID: id, Use: engine.UseInvite, Admin: i.Admin, Uses: i.Uses, GuestRooms: guest, Expires: i.ExpiresAt.Std()}, nil
+	if !e.Now().Before(i.ExpiresAt.Std()) || c.Public && e.AppMode() {
+		return engine.Claims{}, engine.ErrToken
+	}
+	record, own, err := ownRecordOf(e.Store(), i)
+	if err != nil {
+		return engine.Claims{}, err
+	}
+	if own {
+		c.By = i.By
+		c.Public = record.Newcomer
+	}
+	c.Use = engine.UseInvite
+	c.Admin = i.Admin
+	c.Uses = i.Uses
+	c.Expires = i.ExpiresAt.Std()
+	return c, nil
+}
+
+// findCode returns the ID of a code's invitation, with the claims that follow from the type of its record.
+func findCode(from engine.Reader, code string) (engine.Claims, error) {
+	id, found, err := inviteCodes.Get(from, engine.OfServer, inviteCodeKey(code))
+	if err != nil || found {
+		return engine.Claims{ID: id}, err
+	}
+	id, found, err = publicCodes.Get(from, engine.OfServer, inviteCodeKey(code))
+	if err != nil || found {
+		return engine.Claims{ID: id, Public: true}, err
+	}
+	id, rooms, err := findGuestCode(from, code)
+	return engine.Claims{ID: id, GuestRooms: rooms}, err
 }
 
 // CheckInvite returns why an invitation's token or code admits nobody, if so. setup reports whether it

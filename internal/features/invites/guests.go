@@ -29,6 +29,9 @@ func ForGuest(invite engine.Claims) bool { return len(invite.GuestRooms) > 0 }
 // Welcome gives a new account the role and rooms of an invitation for guests, or else the default rooms.
 // It also stores the address to which the invitation was mailed.
 func Welcome(b *engine.Batch, user engine.ID, invite engine.Claims) error {
+	if err := noteRecipient(b, user, invite); err != nil {
+		return err
+	}
 	if err := keepAddress(b, user, invite); err != nil {
 		return err
 	}
@@ -93,17 +96,4 @@ func findGuestCode(from engine.Reader, code string) (invite engine.ID, _ []engin
 		return invite, nil, engine.FirstError(err1, err2, engine.ErrNotFound)
 	}
 	return invite, rooms, nil
-}
-
-// markGuests sets Guest in the newest invitations, which are listed newest first.
-func markGuests(e *engine.Engine, list []engine.Invitation) error {
-	stored, err := recordsOf(e, guestRooms.Name, list)
-	keys := map[string]bool{}
-	for _, r := range stored {
-		keys[r.Key] = true
-	}
-	for i := range list {
-		list[i].Guest = keys[list[i].ID.String()]
-	}
-	return err
 }

@@ -1,4 +1,3 @@
-// Package invites creates invitations, and decides who may register.
 package invites
 
 import (
@@ -8,7 +7,6 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 const (
@@ -16,58 +14,104 @@ const (
 	maxInviteLifetime = 365 * 24 * time.Hour
 	maxInviteNote     = 200 // bytes
 	maxInviteUses     = 1000
-	invitationsListed = 1000 // the newest
 )
 
 // NewInvite describes an invite to make.
 type NewInvite struct {
 	Admin    bool // the account becomes an administrator
 	Note     string
-	Lifetime time.Duration // 0: a week
+	Lifetime time.Duration // 0: a week or, if it is public, forever
 	Uses     int           // how many people may use it; 0: one
 
 	GuestRooms []engine.ID // with any, it is for guests
+	Public     bool        // any number of people may use it, and become newcomers
+	Recipient  string      // the address to which the caller mails it
 }
 
-// Invite returns a token with which people may register. It is valid only while the
-// administrator who made it has that role.
-func Invite(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewInvite) (token string, i engine.Invitation, r engine.Receipt, err error) {
-	if err := e.Administers(who); err != nil {
-		return "", i, r, err
+// Invite returns a token with which people may register; for a public invitation that is its code. It is
+// valid only while the administrator who made it has that role.
+func Invite(ctx context.Context, e *engine.Engine, who *engine.Identity, n NewInvite) (string, engine.Invitation, engine.Receipt, error) {
+	if err := n.checkFor(e, who); err != nil {
+		return "", engine.Invitation{}, engine.Receipt{}, err
 	}
-	n.Lifetime = cmp.Or(n.Lifetime, inviteLifetime)
-	n.Uses = cmp.Or(n.Uses, 1)
-	if err := n.check(); err != nil {
-		return "", i, r, err
+	c := n.claims(e.Now())
+	code := newInviteCode()
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
+		c.ID = b.Id(b.Stamp())
+		return n.store(b, who.User, c, code)
+	})
+	if err != nil {
+		return "", engine.Invitation{}, engine.Receipt{}, err
 	}
-	c := engine.Claims{Use: engine.UseInvite, Admin: n.Admin, GuestRooms: n.GuestRooms, Expires: e.Now().Add(n.Lifetime).UTC()}
+	i, err := e.Store().Invitation(c.ID)
+	if err != nil {
+		return "", engine.Invitation{}, engine.Receipt{}, err
+	}
+	markPublic(&i)
+	i.Code = code
+	i.Guest = ForGuest(c)
+	if n.Public {
+		return code, i, receipt, nil
+	}
+	return e.SignToken(c), i, receipt, nil
+}
+
+// claims returns the claims of the invitation, without its ID.
+func (n *NewInvite) claims(now time.Time) engine.Claims {
+	c := engine.Claims{Use: engine.UseInvite, Admin: n.Admin, GuestRooms: n.GuestRooms, Expires: now.Add(cmp.Or(n.Lifetime, inviteLifetime)).UTC()}
 	if n.Uses > 1 {
 		c.Uses = n.Uses
 	}
-	code := newInviteCode()
-	r, err = e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
-		c.ID = b.Id(b.Stamp())
-		expires := engine.Time(c.Expires.UnixMilli())
-		ev := &engine.Event{Kind: engine.KindInvited, Payload: &engine.Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: who.User}}
-		if n.Uses > 1 {
-			ev = &engine.Event{Kind: engine.KindGroupInvited, Payload: &engine.GroupInvited{Invite: c.ID, Expires: expires, Uses: n.Uses, Note: n.Note, By: who.User}}
-		}
-		if err := b.Append(ev); err != nil {
+	if n.Public {
+		c.Uses = anyNumber
+	}
+	if n.Public && n.Lifetime == 0 {
+		c.Expires = never
+	}
+	return c
+}
+
+func (n *NewInvite) store(b *engine.Batch, by engine.ID, c engine.Claims, code string) error {
+	expires := engine.Time(c.Expires.UnixMilli())
+	ev := &engine.Event{Kind: engine.KindInvited, Payload: &engine.Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: by}}
+	if c.Uses > 1 {
+		ev = &engine.Event{Kind: engine.KindGroupInvited, Payload: &engine.GroupInvited{Invite: c.ID, Expires: expires, Uses: c.Uses, Note: n.Note, By: by}}
+	}
+	if err := b.Append(ev); err != nil {
+		return err
+	}
+	if n.Recipient != "" {
+		if err := addresses.SetIn(b, engine.OfServer, c.ID.String(), n.Recipient); err != nil {
 			return err
 		}
-		if ForGuest(c) {
-			return storeGuestCode(b, code, c)
-		}
-		return inviteCodes.SetIn(b, engine.OfServer, inviteCodeKey(code), c.ID)
-	})
-	if err == nil {
-		i, err = e.Store().Invitation(c.ID)
 	}
-	if err != nil {
-		return "", i, r, err
+	switch {
+	case n.Public:
+		return publicCodes.SetIn(b, engine.OfServer, inviteCodeKey(code), c.ID)
+	case ForGuest(c):
+		return storeGuestCode(b, code, c)
 	}
-	i.Code, i.Guest = code, ForGuest(c)
-	return e.SignToken(c), i, r, nil
+	return inviteCodes.SetIn(b, engine.OfServer, inviteCodeKey(code), c.ID)
+}
+
+// checkFor returns why a caller cannot create the invitation, if so.
+func (n *NewInvite) checkFor(e *engine.Engine, who *engine.Identity) error {
+	if err := e.Administers(who); err != nil {
+		return err
+	}
+	if err := n.check(); err != nil {
+		return err
+	}
+	if !n.Public {
+		return nil
+	}
+	if e.AppMode() {
+		return errPublicInApp
+	}
+	if err := n.checkPublic(); err != nil {
+		return err
+	}
+	return checkPublicLimit(e)
 }
 
 func (n *NewInvite) check() error {
@@ -98,24 +142,6 @@ func inviteSpent(s engine.Reader, c engine.Claims) (bool, error) {
 	return n >= c.Uses, err
 }
 
-// List lists the newest invitations, newest first, without the first administrator's.
-func List(e *engine.Engine, who *engine.Identity) ([]engine.Invitation, error) {
-	if err := e.Administers(who); err != nil {
-		return nil, err
-	}
-	list, err := e.Store().Invitations(invitationsListed)
-	return list, engine.FirstError(err, markGuests(e, list))
-}
-
-// recordsOf returns the server's records of a type whose keys are the newest invitations, which are listed newest first.
-func recordsOf(e *engine.Engine, typ string, list []engine.Invitation) ([]engine.RecordSet, error) {
-	if len(list) == 0 {
-		return nil, nil
-	}
-	oldest := list[len(list)-1].ID.String()
-	return e.Store().RecordsAfter(engine.ID{}, typ, oldest[:len(oldest)-1], len(list))
-}
-
 // RevokeInvite revokes an unused invite on every node.
 func RevokeInvite(ctx context.Context, e *engine.Engine, who *engine.Identity, id engine.ID) (engine.Receipt, error) {
 	if err := e.Administers(who); err != nil {
@@ -125,16 +151,18 @@ func RevokeInvite(ctx context.Context, e *engine.Engine, who *engine.Identity, i
 	if err != nil {
 		return engine.Receipt{}, err
 	}
-	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
-		used, err := b.Tx.InviteUsed(id)
-		if err == nil && used {
-			err = &engine.Error{Code: engine.CodeConflict, Message: "the invite has been used"}
-		}
-		if err != nil {
-			return err
-		}
-		return revoke(b, id, i.ExpiresAt)
-	})
+	return e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error { return revokeUnused(b, i) })
+}
+
+func revokeUnused(b *engine.Batch, i engine.Invitation) error {
+	used, err := b.Tx.InviteUsed(i.ID)
+	if err != nil {
+		return err
+	}
+	if used {
+		return &engine.Error{Code: engine.CodeConflict, Message: "the invite has been used"}
+	}
+	return revoke(b, i.ID, i.ExpiresAt)
 }
 
 func revoke(b *engine.Batch, id engine.ID, expires engine.Time) error {
@@ -146,16 +174,4 @@ func revoke(b *engine.Batch, id engine.ID, expires engine.Time) error {
 
 func isOpen(e *engine.Engine, i engine.Invitation) bool {
 	return !i.Used && !i.Revoked && e.Now().Before(i.ExpiresAt.Std())
-}
-
-// waysIn lists the open invitations that a user has made, among those that List returns.
-func waysIn(e *engine.Engine, _ engine.Reader, user engine.ID) (ways []feature.WayIn, _ error) {
-	list, err := e.Store().Invitations(invitationsListed)
-	for _, i := range list {
-		if i.By == user && isOpen(e, i) {
-			end := func(b *engine.Batch) error { return revoke(b, i.ID, i.ExpiresAt) }
-			ways = append(ways, feature.WayIn{Kind: "invitation", Name: feature.Clip(i.Note, 60), Since: i.CreatedAt, Recovery: feature.Optional, End: end})
-		}
-	}
-	return ways, err
 }

@@ -13,7 +13,7 @@ import (
 // mailReceipts has what has become of the mails, by invitation.
 var mailReceipts = engine.RecordType[email.Receipt]{Name: "server.invite-mail", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
 
-// addAndMail creates an invitation and, if it has an address, sends it there. The address is not stored.
+// addAndMail creates an invitation and, if it has an address, sends it there.
 // An invitation that could not be sent is revoked.
 func addAndMail(ctx context.Context, c *feature.Call, in newInvitation) (out madeInvitation, err error) {
 	if in.Email == "" {
@@ -22,6 +22,7 @@ func addAndMail(ctx context.Context, c *feature.Call, in newInvitation) (out mad
 	to, err1 := email.NewEmail{Email: in.Email, Language: in.Language}.Parse()
 	m, err2 := email.MailerOf(c.Engine)
 	if err = engine.FirstError(err1, err2); err == nil {
+		in.Email = to.Written()
 		out, err = addInvitation(ctx, c, in)
 	}
 	if err != nil {
@@ -51,27 +52,6 @@ func addAndMail(ctx context.Context, c *feature.Call, in newInvitation) (out mad
 		refusal := *engine.AsError(err)
 		refusal.Message += "; the invitation is revoked, so create a new one"
 		return madeInvitation{}, &refusal
-	}
-	return out, nil
-}
-
-// withMail adds the outcomes of their mails to the newest invitations, which are listed newest first.
-func withMail(e *engine.Engine, list []engine.Invitation) ([]invitation, error) {
-	stored, err := recordsOf(e, mailReceipts.Name, list)
-	if err != nil {
-		return nil, err
-	}
-	outcomes := map[string]*email.MailOutcome{}
-	for i := range stored {
-		receipt, _, err := mailReceipts.Decode(e.Store(), &stored[i])
-		if err != nil {
-			return nil, err
-		}
-		outcomes[stored[i].Key] = receipt.Outcome(e)
-	}
-	out := make([]invitation, len(list))
-	for i, item := range list {
-		out[i] = invitation{item, outcomes[item.ID.String()]}
 	}
 	return out, nil
 }

@@ -128,6 +128,9 @@ func (s *providedSignIn) prepare(b *engine.Batch) error {
 	} else if err != nil {
 		return err
 	}
+	if s.Refusal != "" && !invites.ExemptsFromRules(s.invite) {
+		s.invite, s.inviteErr = engine.Claims{}, errNoExemption
+	}
 	if s.verdict, err = judge(s.ProvidedUser, atSignOn, historyIn(b.Tx)); err != nil {
 		return err
 	}
@@ -204,6 +207,10 @@ func (s *providedSignIn) checkRegistration() error {
 }
 
 func (s *providedSignIn) createInvited(b *engine.Batch, displayName string) error {
+	newcomer, err := s.admitStranger(b.Tx)
+	if err != nil {
+		return err
+	}
 	p := &engine.UserCreated{Username: engine.UsernameOf(s.Username), DisplayName: displayName}
 	if s.invite.Uses < 2 {
 		p.Invite = s.invite.ID // marks it as used
@@ -216,6 +223,11 @@ func (s *providedSignIn) createInvited(b *engine.Batch, displayName string) erro
 	}
 	if err := invites.Welcome(b, s.user, s.invite); err != nil {
 		return err
+	}
+	if newcomer {
+		if err := invites.MakeNewcomer(b, s.user); err != nil {
+			return err
+		}
 	}
 	return s.acceptInvite(b)
 }
