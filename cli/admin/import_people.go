@@ -165,9 +165,13 @@ func (r *chatResult) deliverLinks(ctx context.Context, c *cli.Context, all []rec
 		return fmt.Errorf("the history is imported, but the links to the accounts are not written: %w. Run the command again, with --links FILE for another place", err)
 	}
 	r.Links, r.Unclaimed = path, len(rows)
-	return r.sendLinks(c, addressed, func(a importer.Account) (passwordLink, error) {
+	err = r.sendLinks(c, addressed, func(a importer.Account) (passwordLink, error) {
 		return requestLink(ctx, node, a, linkRequest{Send: true, Once: true})
 	})
+	if err != nil {
+		return fmt.Errorf("the history is imported, but %w", err)
+	}
+	return nil
 }
 
 // linksPath returns the first of account-links.csv, account-links-2.csv and so on that is missing, or has only links

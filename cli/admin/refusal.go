@@ -18,6 +18,14 @@ func passing(no *client.Error) bool {
 	return code == engine.CodeRateLimited || code == engine.CodeNotCaughtUp
 }
 
+// nodeRefusal is an error that the node has returned.
+type nodeRefusal struct {
+	code     engine.Code
+	sentence string
+}
+
+func (r *nodeRefusal) Error() string { return r.sentence }
+
 // explain turns an error of a request into one with advice.
 func (n *adminNode) explain(err error, t target) error {
 	var no *client.Error
@@ -26,7 +34,7 @@ func (n *adminNode) explain(err error, t target) error {
 	switch {
 	case errors.As(err, &no):
 		no.Message = cmp.Or(no.Message, no.Code)
-		return errors.New(terminal.Printable(n.sentence(no, t)))
+		return &nodeRefusal{engine.Code(no.Code), terminal.Printable(n.sentence(no, t))}
 	case errors.As(err, &foreign):
 		return errors.New(terminal.Printable(n.foreign(foreign)))
 	case errors.As(err, &malformed):

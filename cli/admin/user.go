@@ -8,7 +8,7 @@ import (
 
 func userCommand() *cli.Command {
 	return group("user", "accounts: create, show, change, delete", "user show ada",
-		userAddCommand(), declared("list"), declared("show"), userRenameCommand(), userPasswordCommand(), declared("link"), userRoleCommand(),
+		userAddCommand(), userImportCommand(), declared("list"), declared("show"), userRenameCommand(), userPasswordCommand(), declared("link"), userRoleCommand(),
 		userDisableCommand(), userEnableCommand(), declared("sessions"), userRevokeCommand(), userExportCommand(), userDeleteCommand())
 }
 

@@ -60,6 +60,9 @@ func (s *pageScene) setUp() {
 	if err := os.WriteFile(filepath.Join(s.dir, "password.txt"), []byte("correct horse\n"), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
+	if err := os.WriteFile(filepath.Join(s.dir, "people.csv"), []byte("username,email\nlisted,listed@example.org\n"), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
 	for _, name := range []string{"logo.png", "party.png"} {
 		if err := os.WriteFile(filepath.Join(s.dir, name), nodetest.Picture(s.t, 40, 30), 0o600); err != nil {
 			s.t.Fatal(err)

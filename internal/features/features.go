@@ -51,6 +51,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/selfservice"
 	"github.com/klatch-chat/klatch/internal/features/streams"
 	"github.com/klatch-chat/klatch/internal/features/twofactor"
+	"github.com/klatch-chat/klatch/internal/features/userimport"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/internal/features/welcome"
@@ -78,6 +79,7 @@ var All = append(basic,
 	digest.Feature,
 	groups.Feature,
 	permissions.Feature,
+	userimport.Feature,
 	roomrestore.Feature,
 	formernames.Feature,
 	saved.Feature,

@@ -10,7 +10,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/formernames"
-	"github.com/klatch-chat/klatch/internal/features/guests"
 	"github.com/klatch-chat/klatch/internal/lib/turns"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
@@ -77,47 +76,21 @@ func AddAccount(ctx context.Context, e *engine.Engine, who *engine.Identity, n N
 	if n.Subject != "" {
 		return addSubject(ctx, e, who, n)
 	}
-	n.Username, n.DisplayName = nameAsTyped(n.Username, n.DisplayName)
-	err := engine.FirstError(engine.CheckUsername(n.Username), checkDisplayName(n.DisplayName))
-	if err == nil {
-		err = engine.NameFree(e.Store(), n.Username) // before the expensive hash
+	if err := n.Normalize(); err != nil {
+		return engine.Account{}, engine.Receipt{}, err
 	}
-	p := &engine.UserCreated{Username: n.Username, DisplayName: n.DisplayName, Admin: n.Admin, Bot: n.Bot}
+	err := engine.NameFree(e.Store(), n.Username) // before the expensive hash
+	var hash string
 	if err == nil && n.Password != "" {
-		p.Password, err = hashed(turns.As(ctx, who.User), e, n.Password)
+		hash, err = hashed(turns.As(ctx, who.User), e, n.Password)
 	}
 	if err != nil {
 		return engine.Account{}, engine.Receipt{}, err
 	}
 	var id engine.ID
-	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
-		if err := engine.NameFree(b.Tx, n.Username); err != nil {
-			return err
-		}
-		has, err := b.Tx.HasAdmin()
-		if err != nil {
-			return err
-		}
-		s := b.Stamp()
-		id = b.Id(s)
-		err = b.Append(&engine.Event{Stamp: s, Kind: engine.KindUserCreated, User: id, Payload: p})
-		if err != nil {
-			return err
-		}
-		if n.moderator {
-			if err := b.MakeModerator(id); err != nil {
-				return err
-			}
-		}
-		switch {
-		case n.guest:
-			return guests.Welcome(b, id, who.User)
-		case n.Bot:
-			return nil
-		case n.Admin && !has:
-			return WelcomeFirst(e, b, id)
-		}
-		return b.Welcome(id)
+	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) (err error) {
+		id, err = CreateIn(e, b, who.User, n, hash)
+		return err
 	})
 	return accounted(e, id, receipt, err)
 }

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -148,15 +149,14 @@ type newAccount struct {
 var errRole = feature.Invalid("role", "unknown", "role must be admin, moderator, user or guest")
 
 func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out engine.Account, err error) {
-	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot, guest: in.Role == engine.RoleGuest}
+	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Bot: in.Bot}
 	if in.Sub != nil {
 		if n.Subject = string(*in.Sub); n.Subject == "" {
 			return out, feature.Invalid("sub", "required", "sub is empty")
 		}
 	}
-	n.moderator = in.Role == engine.RoleServerModerator
-	if !n.Admin && !n.guest && !n.moderator && in.Role != "" && in.Role != "user" {
-		return out, errRole
+	if err := n.SetRole(cmp.Or(in.Role, "user")); err != nil {
+		return out, err
 	}
 	out, c.Receipt, err = AddAccount(ctx, c.Engine, c.Who, n)
 	return out, err
@@ -174,10 +174,8 @@ type accountChange struct {
 func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out engine.Account, err error) {
 	change := AccountChange{Username: in.Username, DisplayName: in.DisplayName, Password: in.Password, Disabled: in.Disabled}
 	if in.Role != nil {
-		change.Admin, change.guest = new(*in.Role == "admin"), new(*in.Role == engine.RoleGuest)
-		change.moderator = *in.Role == engine.RoleServerModerator
-		if !*change.Admin && !*change.guest && !change.moderator && *in.Role != "user" {
-			return out, errRole
+		if err := change.SetRole(*in.Role); err != nil {
+			return out, err
 		}
 	}
 	if u, err := c.Engine.Store().User(c.User); err == nil && in.Username != nil {

@@ -105,6 +105,15 @@ func Find(from engine.Reader, address string) (engine.ID, Address, error) {
 	return users[0], a, err
 }
 
+// Taken reports whether any account has a parsed address, so that Set would refuse it to a new one.
+func Taken(from engine.Reader, address string) (bool, error) {
+	if address == "" {
+		return false, nil
+	}
+	users, err := holders(from, address)
+	return len(users) > 0, err
+}
+
 var errTaken = &engine.Error{Code: engine.CodeConflict, Message: "another account has this address", Fields: []engine.FieldError{{Field: "email", Code: "taken"}}}
 
 // Set replaces or removes a user's address. It refuses another account's before its first event.

@@ -55,6 +55,12 @@ func (n NewEmail) Parse() (a Address, err error) {
 	return a, err
 }
 
+// HasLanguage reports whether mail can be written in a language.
+func HasLanguage(language string) bool {
+	_, known := catalogues[language]
+	return known
+}
+
 func show(_ context.Context, c *feature.Call, _ feature.None) (AccountEmail, error) {
 	a, err := Of(c.Engine.Store(), c.User)
 	return AccountEmail{a.Written(), a.Verified != 0}, err

@@ -108,6 +108,18 @@ func (t *table) rows() (rows []Row, _ error) {
 	}
 }
 
+// CheckCell refuses a cell of a table of people that shows that the file is misread.
+func CheckCell(in *delimited.Reader, cell string) error {
+	if !utf8.ValidString(cell) {
+		return errors.New(`the text is not UTF-8: save the file as "CSV UTF-8"`)
+	}
+	// Two stray quotation marks would hide the rows between them.
+	if strings.Contains(cell, "\n") && strings.Count(cell, string(in.Separator)) >= len(in.Headings)-1 {
+		return errors.New("a quotation mark is not closed: close or remove it")
+	}
+	return nil
+}
+
 func (t *table) next() (Row, error) {
 	cells, err := t.Read()
 	if err != nil {
@@ -116,12 +128,8 @@ func (t *table) next() (Row, error) {
 	row := Row{Line: t.Line}
 	for i, c := range cells {
 		cell := fromText(c.Text)
-		if !utf8.ValidString(cell) {
-			return Row{}, errors.New(`the text is not UTF-8: save the file as "CSV UTF-8"`)
-		}
-		// Two stray quotation marks would hide the rows between them.
-		if strings.Contains(cell, "\n") && strings.Count(cell, string(t.Separator)) >= len(t.columns)-1 {
-			return Row{}, errors.New("a quotation mark is not closed: close or remove it")
+		if err := CheckCell(t.Reader, cell); err != nil {
+			return Row{}, err
 		}
 		switch t.columns[i] {
 		case "id", "userid":

@@ -1364,6 +1364,26 @@ export interface IdentityProof {
   passkey?: string;
 }
 
+/** What an import has done with a person, or would do */
+export interface ImportedUser {
+  /** Differs if update would change the account, skipped if the account is deleted, disabled or may be somebody else's, and refused if the person's data is invalid or could not be stored */
+  result: "created" | "updated" | "unchanged" | "differs" | "skipped" | "refused";
+  /** The account's present one */
+  username: string;
+  /** The account's present one */
+  email?: string;
+  /** Of the account, if it exists and is this person's */
+  id?: string;
+  /** Those that did not exist */
+  new_groups?: string[];
+  /** The reason or the differences, for people */
+  notes?: string[];
+  /** Of a PasswordLink, valid for 30 days */
+  token?: string;
+  /** Nobody has signed in to it, and it needs a link */
+  unclaimed?: boolean;
+}
+
 /** A page of a user's rooms, latest activity first */
 export interface Inbox {
   items: InboxEntry[];
@@ -1472,16 +1492,28 @@ export interface Invitation {
   /** As many people as may use it have done so */
   used: boolean;
   revoked: boolean;
-  /** The administrator who created it; absent if the operator did */
+  /** Of its accounts */
+  rank: "guest" | "newcomer" | "member" | "admin";
+  /** Who created it; absent if the operator did */
   by?: string;
+  /** To which it was mailed; absent once it is used up, and 30 days after it has expired */
+  email?: string;
   /** The accounts become guests */
   guest?: boolean;
+  /** It does not work now, because its creator may no longer invite */
+  inactive?: boolean;
   /** Absent: it was not to be sent by e-mail, or v0.7.0 has created it */
   mail?: MailOutcome;
+  /** It does not expire, and expires_at is in the year 9999 */
+  permanent?: boolean;
   /** Any number of people may use it, and their accounts are newcomers */
   public?: boolean;
+  /** Of guests; other accounts join the default rooms */
+  rooms?: InvitedRoom[];
   /** How many of several people have used it; absent: none */
   taken?: number;
+  /** Of the account that has used up an invitation for one person */
+  username?: string;
   /** How many people may use it; absent: one */
   uses?: number;
 }
@@ -1504,6 +1536,13 @@ export interface Invite {
 export interface InviteToCheck {
   /** Its code or token */
   invite: string;
+}
+
+/** A room that an invitation's guests join */
+export interface InvitedRoom {
+  id: string;
+  name: string;
+  title?: string;
 }
 
 /** A token, which no later call returns, and its session */
@@ -1620,6 +1659,18 @@ export interface LinkToCheck {
 export interface LinkedAccount {
   username: string;
   display_name?: string;
+}
+
+/** A person to import. An absent field says nothing about an existing account */
+export interface ListedPerson {
+  display_name?: string;
+  email?: string;
+  /** Their names; those that do not exist are created */
+  groups?: string[];
+  /** Admin, moderator, user or guest; a new account's default is user */
+  role?: string;
+  /** Absent: the part of email before the @ */
+  username?: string;
 }
 
 /** A sign-in */
@@ -1886,7 +1937,7 @@ export interface NewInvitation {
   admin?: boolean;
   /** Also send it to this address; a conflict if that fails, and otherwise the invitation's mail says whether it is sent */
   email?: string;
-  /** Seconds from now; absent or 0: a week */
+  /** Seconds from now; absent or 0: a week, and for a public invitation forever */
   expires_in_s?: number;
   /** Makes the accounts guests, who join these rooms and no default ones */
   guest_rooms?: string[];
@@ -1894,6 +1945,8 @@ export interface NewInvitation {
   language?: string;
   /** A reminder for administrators */
   note?: string;
+  /** Lets any number of people use it, whose accounts are newcomers. It excludes admin, uses, guest_rooms and email */
+  public?: boolean;
   /** How many people may use it; absent or 0: one. An invitation for an administrator is for one */
   uses?: number;
 }
@@ -1959,6 +2012,12 @@ export interface NewOutgoingWebhook {
   private?: boolean;
   /** Ids, names or keys. Default: all rooms */
   rooms?: string[];
+}
+
+/** An invitation for one member, valid for a week */
+export interface NewOwnInvitation {
+  /** Whom it is for; only you see it */
+  note?: string;
 }
 
 /** A new password */
@@ -2378,6 +2437,25 @@ export interface OwnDeletion {
   username: string;
   /** Also delete all their messages, in the background */
   delete_messages?: boolean;
+}
+
+/** An invitation that you have created */
+export interface OwnInvitation {
+  id: string;
+  note: string;
+  expires_at: string;
+  used: boolean;
+  revoked: boolean;
+  /** Only in the response that creates it. The page accepts it at /#invite=CODE */
+  code?: string;
+  /** The account will be a newcomer, because yours was one */
+  newcomer?: boolean;
+}
+
+/** Your invitations that have not expired, newest first */
+export interface OwnInvitationList {
+  items: OwnInvitation[];
+  next: null;
 }
 
 /** How the caller can sign in */
@@ -4044,6 +4122,28 @@ export interface User {
 export interface UserData {
   /** Any JSON value of at most 4 KiB; absent or null: none */
   data?: unknown;
+}
+
+/** Some people to import */
+export interface UserImport {
+  people: ListedPerson[];
+  /** Only say what would happen */
+  dry_run?: boolean;
+  /** Of the mail to new addresses: de, es, fr or ar; anything else is English */
+  language?: string;
+  /** Return a token for each unclaimed account */
+  links?: boolean;
+  /** You will have the links of unclaimed accounts mailed. Those with an address then get no token here. It is a conflict if the server sends no e-mail */
+  mail?: boolean;
+  /** Create the accounts again that have been deleted since an earlier import */
+  recreate?: boolean;
+  /** Give existing accounts these names, addresses and roles, and add them to these groups */
+  update?: boolean;
+}
+
+/** Has an item for each person, in their order */
+export interface UserImportResult {
+  items: ImportedUser[];
 }
 
 /** All users that were found, on one page */
