@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"net/url"
 
 	"github.com/urfave/cli/v2"
@@ -8,11 +9,14 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
 )
 
+const whatStays = "These stay in any case: other people's mentions and quotes, open reports (which quote a message for up to 30 days), " +
+	"the audit log without the name, what rooms on hold keep, and earlier backups. --content closes the reports of the messages that it deletes."
+
 func userDeleteCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "delete", Usage: "delete an account", ArgsUsage: "USER",
 		Description: "Frees the name, and ends memberships and sessions. Messages remain as those of a deleted user. With --content all of them are deleted first, including those in private rooms. " +
-			"If it is interrupted, run the same command again to continue.\n\n" +
+			whatStays + " If it is interrupted, run the same command again to continue.\n\n" +
 			"Examples:\n   klatch admin user delete mallory --dry-run\n   klatch admin user delete mallory --content --yes",
 		Flags: append([]cli.Flag{&cli.BoolFlag{Name: "content", Usage: "delete every message of the user first"}}, destroyFlags()...),
 	}, deleteUser)
@@ -29,6 +33,9 @@ func deleteUser(e *adminCommand) error {
 	with := "and keep their messages"
 	if e.Bool("content") {
 		with = "with all their messages"
+	}
+	if !e.Bool("yes") {
+		fmt.Fprintln(e.App.ErrWriter, whatStays)
 	}
 	switch yes, err := e.confirm("delete the user %s (%s) %s", a.Username, a.ID, with); {
 	case err != nil:

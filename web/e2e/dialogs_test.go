@@ -92,6 +92,7 @@ var otherDialogs = map[string]string{
 	"shared by the dialogs above": `admin/show admin/ask admin/edit later/TimeDialog moderation/Ask people/PeopleDialog people/RoleForm retention/RetentionForm`,
 	"keeps a draft":               `composer/Composer composer/Editor`,
 	"a step of signing in":        `auth/Step auth/secondStep auth/AcceptInvitation auth/SignIn auth/SignInAgain auth/Register auth/NewPassword oauth/Choices setup/Name setup/Invite`,
+	"needs another permission":    `settings/OwnInvitations`,
 	"needs an identity provider":  `settings/ProviderLink`,
 	"needs a call in LiveKit":     `calls/CallDialog calls/DeviceSettings calls/Participants`,
 }

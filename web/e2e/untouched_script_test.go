@@ -17,6 +17,7 @@ var unplayed = map[string]string{
 		adminLinkProvider adminUnlinkProvider adminMoveProvider adminRemoveProviderMove adminRecoverUser adminRevokeSessions
 		adminRevokeSession adminIssueToken renewSession adminApplyProviderChanges`,
 	"only a form or menu shows it, which reads when it opens": `setDigest changeEmail confirmEmail removeOwnEmail adminSetEmail adminRemoveEmail
+		addOwnInvite revokeOwnInvite adminImportUsers
 		createInvite adminAddInvite adminRevokeInvite adminAddUser adminChangeSelfService adminSetWelcome adminSubscribeToProblems adminHoldRoom adminReleaseRoom
 		adminRevokeIncomingWebhook createOutgoingWebhook changeOutgoingWebhook removeOutgoingWebhook discardFailedWebhookEvents
 		resendFailedWebhookEvents rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook setCommands

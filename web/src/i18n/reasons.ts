@@ -22,6 +22,8 @@ export type Reason =
   | "this room is in slow mode: you can edit again in #"
   | "this user does not accept this from you"
   | "the account is deleted"
+  | "this account is disabled: ask an administrator to enable it"
+  | "you can create # invitations in a week: wait until the oldest has expired, or ask an administrator"
   | "nobody would read this message: the other accounts of this direct room are deleted"
   | "the room has no such message"
   | "a message may have at most # bytes"

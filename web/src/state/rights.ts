@@ -41,7 +41,7 @@ export function can(room: string, right: Right): boolean {
   return r.role ? ["react", "leave"].includes(right) || (!r.announcement && ["post", "edit_own", "delete_own"].includes(right)) : right === "join";
 }
 
-export const mayOnServer = (right: "create_room" | "moderate" | "administer"): boolean => can("", right);
+export const mayOnServer = (right: "create_room" | "invite" | "moderate" | "administer"): boolean => can("", right);
 
 /** Reports whether the user moderates or administers the server. An older node lists only the second. */
 export const isStaff = (): boolean => can("", "moderate") || can("", "administer");

@@ -68,7 +68,7 @@ export function show(title: string, children: ComponentChildren): void {
 interface Question {
   title: string;
   text?: string;
-  fields: readonly Field[];
+  fields: readonly Field[] | ((values: Values) => readonly Field[]);
   submit: string;
   then: (values: Values, changed: Values) => Promise<unknown>;
 }

@@ -140,6 +140,7 @@ function DeleteAccount({ account: a }: { account: Account }) {
         <label for={id}>{words.deleteMessagesToo}</label>
         <span class="hint" id={`${id}-hint`}>{words.deleteMessagesHint}</span>
       </div>
+      <p class="soft" data-testid="what-stays">{common.whatStays}</p>
       <div class="choices">
         <button type="button" onClick={closeDialog}>{common.cancel}</button>
         <button type="button" class="danger" onClick={agree}>{words.deleteAccount}</button>

@@ -106,6 +106,7 @@ export function DeleteAccount({ username, withMessages }: { username: string; wi
       <p class="soft">{words.deleteOwnAccountText} {!withMessages && words.messagesStay}</p>
       {asked.value ? (
         <div class="dangerous">
+          <p data-testid="what-stays">{words.whatStays}</p>
           <Form fields={fields} submit={words.deletePermanently} then={remove} />
         </div>
       ) : (

@@ -6,6 +6,7 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
 import { guard } from "../../state/guard.ts";
+import { mayOnServer } from "../../state/rights.ts";
 import { route } from "../../state/route.ts";
 import { closeDialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
@@ -21,6 +22,7 @@ import { DeleteAccount, Email, may, useOwnAccount, Username } from "./account.ts
 import { Appearance } from "./appearance.tsx";
 import { OwnData } from "./export.tsx";
 import { Factors } from "./factors.tsx";
+import { OwnInvitations } from "./invitations.tsx";
 import { ProfileSettings } from "./profile.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Sessions } from "./sessions.tsx";
@@ -42,6 +44,7 @@ export function Settings({ chat }: { chat: Chat }) {
         [words.notifications, <Notifications chat={chat} />],
         [words.appearance, <Appearance />],
         [words.account, <Account chat={chat} />],
+        mayOnServer("invite") && !mayOnServer("administer") && [words.ownInvitations.title, <OwnInvitations />],
         [words.help, <Help />],
       ]}
     />
