@@ -29,6 +29,7 @@ func addSubject(ctx context.Context, e *engine.Engine, who *engine.Identity, n N
 		return engine.Account{}, engine.Receipt{}, err
 	}
 	id := engine.UserOfSubject(n.Subject)
+	engine.CompleteAudit(ctx, engine.AuditEntry{User: id}) // a token may have created the account already
 	receipt, err := e.Manage(ctx, who, engine.WriteOverhead, func(b *engine.Batch) error {
 		st, err := b.Tx.Standing(id)
 		exists := err == nil

@@ -23,7 +23,7 @@ const { paths, components } = JSON.parse(readFileSync(`${root}/docs/openapi.json
 const resolved = (schema: Schema = {}): Schema => (schema.$ref ? resolved(components.schemas[schema.$ref.split("/").at(-1)!]) : schema);
 
 // Their AuditAs keeps them out of the log, or names another action.
-const unlogged = ["post_message", "change_message", "remove_room_ban", "check_calls", "trust_newcomers", "purge_newcomers"];
+const unlogged = ["post_message", "change_message", "remove_room_ban", "check_calls", "trust_newcomers", "purge_newcomers", "import_users"];
 // They name an entry's objects, are not kept, or have entries of their own.
 const notDetails = ["user", "users", "owner", "room", "once", "add", "remove"];
 
@@ -38,7 +38,7 @@ const changes = Object.entries(paths)
 const literalActions = ["engine", "internal"]
   .flatMap((dir) => readdirSync(`${root}/${dir}`, { recursive: true, encoding: "utf8" }).map((file) => `${root}/${dir}/${file}`))
   .filter((file) => file.endsWith(".go") && !file.endsWith("_test.go"))
-  .flatMap((file) => [...readFileSync(file, "utf8").matchAll(/(?:AuditEntry\{Action:|AuditAs:|\.audit\(b,[^"\n]*) "([a-z_]+)"/g)].map((found) => found[1]!));
+  .flatMap((file) => [...readFileSync(file, "utf8").matchAll(/(?:AuditEntry\{Action:|AuditAs:|audited\(ctx,|\.audit\(b,[^"\n]*) "([a-z_]+)"/g)].map((found) => found[1]!));
 
 afterEach(() => void Object.assign(words, en));
 

@@ -47,6 +47,7 @@ const labels = (): Texts => ({
   password: common.password,
   paused: words.paused,
   private: common.private,
+  public: words.publicInvitation,
   required_of: words.whoNeedsFactor,
   role: words.role,
   rooms: words.sections.rooms,
