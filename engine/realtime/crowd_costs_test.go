@@ -17,16 +17,18 @@ import (
 // growingReads are the calls that may read in proportion to the company, and why.
 var growingReads = map[string]string{
 	"delete": "it erases what the crowd has added to the message, once",
-	"DELETE /api/v1/rooms/{room}/messages/{id}":   "likewise",
-	"DELETE /api/v1/admin/messages/{id}":          "likewise",
-	"DELETE /api/v1/rooms/{room}":                 "it ends every membership, once",
-	"DELETE /api/v1/admin/rooms/{room}":           "likewise",
-	"PATCH /api/v1/admin/rooms/{room}":            "archiving moves the room in every member's index, once",
-	"POST /api/v1/admin/rooms/{room}/members/all": "it adds every account",
-	"GET /api/v1/rooms/{room}/namesakes":          "the first request builds the index of names, which all members share",
-	"GET /api/v1/me/export":                       "it scans everybody's reactions, and has a limit of its own",
-	"GET /api/v1/admin/users/{user}/export":       "it scans everybody's reactions",
-	"POST /api/v1/admin/bans/purge":               "likewise",
+	"DELETE /api/v1/rooms/{room}/messages/{id}":            "likewise",
+	"DELETE /api/v1/admin/messages/{id}":                   "likewise",
+	"DELETE /api/v1/admin/messages/{id} that was reported": "likewise",
+	"DELETE /api/v1/rooms/{room}":                          "it ends every membership, once",
+	"DELETE /api/v1/admin/rooms/{room}":                    "likewise",
+	"PATCH /api/v1/admin/rooms/{room}":                     "archiving moves the room in every member's index, once",
+	"PATCH /api/v1/rooms/{room} to archive it":             "likewise",
+	"POST /api/v1/admin/rooms/{room}/members/all":          "it adds every account",
+	"GET /api/v1/rooms/{room}/namesakes":                   "the first request builds the index of names, which all members share",
+	"GET /api/v1/me/export":                                "it scans everybody's reactions, and has a limit of its own",
+	"GET /api/v1/admin/users/{user}/export":                "it scans everybody's reactions",
+	"POST /api/v1/admin/bans/purge":                        "likewise",
 }
 
 // crowdFrames are the only frames that an ordinary member can cause for a whole room at once.

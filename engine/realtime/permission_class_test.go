@@ -86,6 +86,9 @@ func (p permission) mustFail(who string, kind int) bool {
 	case "administrator", backendToken:
 		return private && p.is(feature.RoomWrite, feature.Account)
 	case noFactor:
+		if p.name() == "DELETE /api/v1/me/invitations/{invite}" { // they made it while they had the role, and may end it
+			return false
+		}
 		consents := p.method == "POST" && strings.Contains(p.target, "/me/grant") // a grant is a new sign-in
 		return consents || !succeeds(p.cells["stranger"][kind])
 	}
