@@ -294,6 +294,9 @@ func (s *scene) invitation(p permission) string {
 
 // ownInvitation returns a new invitation of the caller or, if they may have none, the ID of something else.
 func (s *scene) ownInvitation() engine.ID {
+	if s.who == noFactor { // they lose the right only after the call is prepared
+		return s.author.ID
+	}
 	r, w := httptest.NewRequest("POST", "/api/v1/me/invitations", nil), httptest.NewRecorder()
 	r.Header.Set("Authorization", "Bearer "+s.caller.token)
 	(*s.front.Load()).ServeHTTP(w, r)
