@@ -135,6 +135,7 @@ func TestErasureLeavesNothing(t *testing.T) {
 	n.wantOnDisk(true, words...)
 
 	admin.do("DELETE", message, "")
+	admin.do("DELETE", message+"/report", "") // it stays until it is closed
 	admin.do("DELETE", "/admin"+room, "")
 	admin.do("DELETE", keyed, "")
 	n.mustKlatch("admin", "user", "delete", "zqusername", "--content", "--yes")

@@ -25,16 +25,32 @@ func deleteAccount(ctx context.Context, c *feature.Call, in OwnDeletion) (none f
 		return none, feature.Invalid("username", "wrong", "this is not your username")
 	}
 	c.Engine.CatchUp(ctx) // another node may have a new hold or rule, or have lost an administrator
-	if err = allow(c, engine.PermitDeleteAccount); err == nil && in.DeleteMessages {
-		err = allow(c, engine.PermitDeleteMessages)
-	}
-	if err != nil {
+	if err := allowDeletion(c, in); err != nil {
 		return none, err
 	}
 	ctx = engine.Auditing(ctx, c.Who, engine.AuditEntry{User: me.ID})
 	return c.Done(accounts.DeleteOwnAccount(ctx, c.Engine, c.Who, in.DeleteMessages, func(b *engine.Batch) error {
 		return engine.FirstError(accounts.ReserveName(c.Engine, b, me), keepForHolds(b, me))
 	}))
+}
+
+// allowDeletion keeps a newcomer from leaving their messages behind. A deleted account is not in the list of
+// newcomers, so moderators would have to delete a raider's posts one by one.
+func allowDeletion(c *feature.Call, in OwnDeletion) error {
+	if err := allow(c, engine.PermitDeleteAccount); err != nil {
+		return err
+	}
+	if in.DeleteMessages {
+		return allow(c, engine.PermitDeleteMessages)
+	}
+	probation, err := c.Engine.ProbationOf(c.Engine.Store(), c.Who.User)
+	if err != nil {
+		return err
+	}
+	if probation.Active && probation.Posted {
+		return probation.Refusal("delete their account without their messages")
+	}
+	return nil
 }
 
 type heldName struct {

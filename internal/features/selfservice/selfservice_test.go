@@ -112,6 +112,17 @@ func TestDeletingOwnAccount(t *testing.T) {
 	x.GiveAddress(x.Ann.User, "zqjxkvw", false)
 }
 
+func TestNewcomerLeavesNoMessagesBehind(t *testing.T) {
+	x := enginetest.NewTeam(t, selfservice.Feature)
+	_, _, silent := x.SignUp(accounts.Registering{Username: "silent", Password: "password-silent", Stranger: true})
+	x.Do(feature.Call{Who: silent}, "deleteMe", `{"username":"silent"}`)
+
+	_, _, raider := x.SignUp(accounts.Registering{Username: "raider", Password: "password-raider", Stranger: true})
+	x.AddPost(raider, x.AddRoom("lobby", x.Ann, raider), "spam")
+	x.Refused(feature.Call{Who: raider}, "deleteMe", `{"username":"raider"}`, engine.CodeForbidden)
+	x.Do(feature.Call{Who: raider}, "deleteMe", `{"username":"raider","delete_messages":true}`)
+}
+
 func TestAppManagesAccounts(t *testing.T) {
 	x := enginetest.NewTeam(t, selfservice.Feature)
 	x.Stop()
