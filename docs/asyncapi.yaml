@@ -301,7 +301,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Close the reports of a message, and keep the message
+    summary: Close the reports of a message, which does not change the message
   edit:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -544,7 +544,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Report a message. Administrators can then read it, also in a private or direct room
+    summary: Report a message. The administrators and moderators of the server can then read it, also in a private or direct room
   reports:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -857,7 +857,7 @@ components:
           type: {const: delete}
     client.dismiss_report:
       name: dismiss_report
-      summary: Close the reports of a message, and keep the message
+      summary: Close the reports of a message, which does not change the message
       payload:
         type: object
         required: [type, id]
@@ -1111,7 +1111,7 @@ components:
           type: {const: remove_reactions}
     client.report:
       name: report
-      summary: Report a message. Administrators can then read it, also in a private or direct room
+      summary: Report a message. The administrators and moderators of the server can then read it, also in a private or direct room
       payload:
         type: object
         required: [type, id, data]
@@ -2223,7 +2223,7 @@ components:
       description: A ban from a room. A second ban of a user replaces its reason
       required: [user]
       properties:
-        delete_messages: {type: boolean, description: 'Also deletes all the user''s messages and reactions in the room, a large number of them in the background'}
+        delete_messages: {type: boolean, description: 'Also deletes all the user''s messages and reactions in the room, a large number of them in the background. A moderator of the server who has no role in the room may do that only to a newcomer'}
         reason: {type: string, maxLength: 300}
         user: {$ref: '#/components/schemas/IdOrName'}
       additionalProperties: false
@@ -2330,12 +2330,12 @@ components:
       required: [by, at]
       properties:
         at: {$ref: '#/components/schemas/Time'}
-        body: {type: string, description: 'The first 300 bytes of the message at that time, if they have changed or were deleted since; for 30 days'}
+        body: {type: string, description: 'The first 300 bytes of the message at that time, if its author has changed or deleted them since; for 30 days'}
         by: {$ref: '#/components/schemas/Id'}
         reason: {type: string}
     ReportList:
       type: object
-      description: 'All messages with open reports that the caller may handle: administrators all, and moderators those of their rooms'
+      description: 'All messages with open reports that the caller may handle: the staff of the server those of all rooms, and the moderators of rooms those of theirs. Only administrators get those of their own messages'
       required: [items, users]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ReportedMessage'}}
@@ -2347,6 +2347,7 @@ components:
       required: [message, room, reports]
       properties:
         message: {$ref: '#/components/schemas/Message'}
+        newcomer: {type: boolean, description: 'Set for the staff of the server if the author is one, so that moderators may ban and delete them'}
         reports: {type: array, items: {$ref: '#/components/schemas/Report'}}
         room: {$ref: '#/components/schemas/ReportedRoom'}
     ReportedRoom:
@@ -2356,13 +2357,13 @@ components:
       properties:
         direct: {type: boolean}
         id: {$ref: '#/components/schemas/Id'}
-        name: {type: string, description: Empty for direct and deleted rooms}
+        name: {type: string, description: 'Empty for direct and deleted rooms, and for a moderator of the server in a private room that they are not in'}
         private: {type: boolean}
         title: {type: string}
     Right:
       type: string
       description: Something that a user may do; see docs/reference/permissions.md. Later versions may add some
-      enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_public, add_members, set_roles, remove_members, delete_room, pin, ban_members, set_rules, set_topic, mention_everyone, skip_slow_mode, report, create_room, administer]
+      enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_private, make_public, add_members, set_roles, remove_members, archive_room, delete_room, pin, ban_members, set_rules, set_topic, mention_everyone, skip_slow_mode, report, create_room, invite, moderate, administer]
     Rights:
       type: object
       description: What the server would let the caller do
@@ -2373,10 +2374,12 @@ components:
         banned: {type: boolean, description: Set if the caller is banned from the room}
         external_session: {type: boolean, description: 'Set outside of rooms if another app has signed the caller in, and so may change the user without notice'}
         factor_due: {type: boolean, description: Set outside of rooms for anybody who lacks a second factor that the server requires of them}
-        factor_missing: {type: boolean, description: Set outside of rooms for an administrator who counts as a member until they add a required second factor}
+        factor_missing: {type: boolean, description: Set outside of rooms for an administrator or moderator who counts as a member until they add a required second factor}
         members_manage: {type: boolean, description: 'Set if the room lets members add people, pin and set the topic'}
+        mention_limit: {type: integer, description: 'How many other people a message of the caller may mention in the room, together with its edits. Mentions that would exceed it notify nobody. Absent if the server sets no such limit for the caller', minimum: 1}
         newcomer: {$ref: '#/components/schemas/NewcomerRights', description: Set outside of rooms while the caller is one. The notice trusted reports its end}
-        no_direct_rooms: {type: boolean, description: Set outside of rooms if the app has turned direct rooms off for the caller}
+        no_direct_rooms: {type: boolean, description: Set outside of rooms if the caller may not start direct rooms}
+        no_uploads: {type: boolean, description: Set outside of rooms if the caller may not upload files}
         post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}
         rights: {type: array, items: {$ref: '#/components/schemas/Right'}}
     RoleInRoom:

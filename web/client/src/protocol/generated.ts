@@ -571,7 +571,7 @@ export interface ClientDelete {
   ref?: number;
 }
 
-/** Close the reports of a message, and keep the message */
+/** Close the reports of a message, which does not change the message */
 export interface ClientDismissReport {
   type: "dismiss_report";
   id: string;
@@ -787,7 +787,7 @@ export interface ClientRemoveReactions {
   ref?: number;
 }
 
-/** Report a message. Administrators can then read it, also in a private or direct room */
+/** Report a message. The administrators and moderators of the server can then read it, also in a private or direct room */
 export interface ClientReport {
   type: "report";
   id: string;
