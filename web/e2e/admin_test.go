@@ -123,6 +123,8 @@ func TestAdministration(t *testing.T) {
 	ada.Until("see its own connection", `Number(document.querySelector("[data-testid=plot] .figure").textContent) >= 1`)
 	ada.Eval(`clearInterval(window.post)`)
 	ada.inspect("server")
+	ada.section("Newcomers")
+	ada.inspect("newcomers-none")
 	ada.section("Calls")
 	ada.Until("learn how to turn calls on", `document.querySelector("[data-testid=calls-off]").textContent.includes("klatch admin calls config")`)
 	ada.inspect("calls-off")
@@ -434,9 +436,9 @@ func (w *window) inArabic(url string) *window {
 
 func shootInArabic(ada *window, n *node) {
 	w := ada.inArabic(n.url() + "/#/admin/settings")
-	for _, section := range strings.Fields("reports people rooms invitations bans bots webhooks emoji retention audit settings overview server") {
+	for _, section := range strings.Fields("reports newcomers people rooms invitations bans bots webhooks emoji retention audit settings overview server") {
 		w.Eval(`location.hash = "#/admin/` + section + `"`)
-		w.Until("see "+section, `document.querySelector("[aria-current]").hash === location.hash && document.querySelector("[data-testid=row], form, .plot polygon")`)
+		w.Until("see "+section, `document.querySelector("[aria-current]").hash === location.hash && document.querySelector("[data-testid=row], [data-testid=pause], form, .plot polygon")`)
 		w.bothSizes(section, "rtl")
 		if section == "invitations" {
 			w.ClickOn(`document.querySelector("main .primary")`)

@@ -73,6 +73,7 @@ var editedDialogs = map[string][]editedDialog{
 		{"admin/askDefault", "#rooms > Manage coffee > Make default", "existing"},
 		{"admin/roomRetention", "#rooms > Manage coffee > Retention", "keep_s"},
 		{"admin/askHold", "#rooms > Manage coffee > Put on hold", "reason"},
+		{"admin/askWait", "#newcomers > Change wait", "wait_s"},
 		{"admin/askBot", "#bots > Create a bot", "username"},
 		{"admin/askToken", "#bots > Manage robot > Create token", "label"},
 		{"admin/askIncoming", "#webhooks > Add incoming webhook", "label"},
@@ -93,6 +94,7 @@ var otherDialogs = map[string]string{
 	"keeps a draft":               `composer/Composer composer/Editor`,
 	"a step of signing in":        `auth/Step auth/secondStep auth/AcceptInvitation auth/SignIn auth/SignInAgain auth/Register auth/NewPassword oauth/Choices setup/Name setup/Invite`,
 	"needs another permission":    `settings/OwnInvitations`,
+	"needs newcomers":             `admin/askPurge admin/askTrust`,
 	"needs an identity provider":  `settings/ProviderLink`,
 	"needs a call in LiveKit":     `calls/CallDialog calls/DeviceSettings calls/Participants`,
 }

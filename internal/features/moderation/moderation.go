@@ -146,7 +146,7 @@ func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, e
 	}
 	rights, err1 := rooms.ServerRights(c.Engine, c.Who)
 	due, err2 := accounts.FactorDue(c.Engine, c.Who)
-	newcomer, err := newcomerRights(c.Engine, c.Who.User)
+	newcomer, err := newcomerRights(c.Engine, c.Who)
 	if err != nil {
 		return Rights{}, err
 	}

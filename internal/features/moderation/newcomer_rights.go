@@ -1,6 +1,8 @@
 package moderation
 
 import (
+	"slices"
+
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -15,10 +17,14 @@ type NewcomerRights struct {
 	Rooms     []engine.ID `json:"rooms"`
 	MaxRooms  int         `json:"max_rooms" schema:"minimum=1"`
 	MaxUpload int64       `json:"max_upload" schema:"minimum=1"` // bytes of a file
+	// RoomsLater and DirectLater are set if only the wait keeps the caller from creating rooms, or from starting direct ones.
+	RoomsLater  bool `json:"rooms_later,omitempty"`
+	DirectLater bool `json:"direct_later,omitempty"`
 }
 
 // newcomerRights returns nil for a user who is not a newcomer.
-func newcomerRights(e *engine.Engine, user engine.ID) (*NewcomerRights, error) {
+func newcomerRights(e *engine.Engine, who *engine.Identity) (*NewcomerRights, error) {
+	user := who.User
 	probation, err := e.ProbationOf(e.Store(), user)
 	if err != nil || !probation.Active {
 		return nil, err
@@ -34,6 +40,7 @@ func newcomerRights(e *engine.Engine, user engine.ID) (*NewcomerRights, error) {
 	rights := &NewcomerRights{
 		Wait: probation.Left.Milliseconds(), Posted: probation.Posted, Paused: paused.Milliseconds(),
 		Rooms: []engine.ID{}, MaxRooms: engine.NewcomerRooms, MaxUpload: engine.NewcomerUpload,
+		RoomsLater: onlyWaits(e, who, engine.PermitCreateRooms), DirectLater: onlyWaits(e, who, engine.PermitStartDirect),
 	}
 	for _, post := range posts {
 		room, err := engine.ParseID(post.Key)
@@ -43,4 +50,10 @@ func newcomerRights(e *engine.Engine, user engine.ID) (*NewcomerRights, error) {
 		rights.Rooms = append(rights.Rooms, room)
 	}
 	return rights, nil
+}
+
+// onlyWaits reports whether a newcomer lacks a permission that members have.
+func onlyWaits(e *engine.Engine, who *engine.Identity, p engine.Permission) bool {
+	err := e.May(e.Store(), who, p)
+	return err != nil && slices.Contains(engine.AsError(err).Fields, engine.FieldError{Field: "user", Code: "newcomer"})
 }

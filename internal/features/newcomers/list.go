@@ -48,12 +48,33 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (NewcomerList, err
 		return NewcomerList{}, err
 	}
 	page, err := feature.Page(c, func(after engine.ID, limit int) ([]Newcomer, engine.ID, error) {
+		if c.Query.Has("user") {
+			items, err := readOne(c.Engine, c.Query.Get("user"))
+			return items, engine.ID{}, err
+		}
 		return readPage(c.Engine, after, limit)
 	})
 	if err != nil {
 		return NewcomerList{}, err
 	}
 	return NewcomerList{Items: page.Items, Next: page.Next, Status: status}, nil
+}
+
+// readOne returns a list with one account, or an empty one if that is not a newcomer.
+func readOne(e *engine.Engine, ref string) ([]Newcomer, error) {
+	u, err := e.FindUser(strings.TrimPrefix(ref, "@"))
+	if err != nil {
+		return nil, feature.Unknown("user", "user", err)
+	}
+	probation, err := e.ProbationOf(e.Store(), u.ID)
+	if err != nil || !probation.Active {
+		return nil, err
+	}
+	item, err := describe(e, u.ID, probation)
+	if err != nil {
+		return nil, err
+	}
+	return []Newcomer{item}, nil
 }
 
 // readPage returns the newcomers among some entries of the index, and the ID to continue after.

@@ -36,7 +36,11 @@ var Feature = feature.Feature{
 	Operations: []feature.Operation{{
 		ID: "adminListNewcomers", Access: feature.Moderate,
 		Summary: "The newcomers, newest first, with their first public post. A page may be short or empty although next is set",
-		Method:  "GET", Path: "/admin/newcomers", Paged: true, Handler: feature.Handle(list),
+		Method:  "GET", Path: "/admin/newcomers", Paged: true, Names: true, Handler: feature.Handle(list),
+		Params: []feature.Parameter{{
+			Name: "user", Key: "newcomer_user", Schema: "Ref", Description: "Only this account, by id or username. The list is empty if it is not a newcomer",
+			Flag: "user", Usage: "list only this USER, if they are a newcomer",
+		}},
 		Command: "list", Usage: "list the newcomers, newest first, with their first public post", Samples: []string{"--limit 20"},
 	}, {
 		ID: "adminGetNewcomerStatus", Access: feature.Moderate, Summary: "The wait of newcomers, the pause, and the number of banned networks",

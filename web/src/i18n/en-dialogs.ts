@@ -243,6 +243,7 @@ export const enDialogs = {
   banUserAsk: (name: string) => `Ban ${name}?`,
   banAndDeleteText: "They’ll be signed out and unable to sign in. All their messages in all rooms will be permanently deleted. So will their reactions, their profile and the room titles that they set.",
   banReasonShown: "Shown when they try to sign in.",
+  newcomer: { isNew: "New account", trust: "Trust", trusted: "Trusted", showAll: "All newcomers" },
   revokeTheirInvite: "Revoke the invitation they used",
   revokeTheirInviteHint: "If the link stays active, they can use it to join again with a new account. Revoking it also stops everyone else from using it.",
   userBanned: (name: string) => `${name} was banned.`,

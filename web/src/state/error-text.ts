@@ -1,6 +1,6 @@
 import { OfflineError, ServerError } from "@klatch/client";
 import type { Words } from "../i18n/catalogue.ts";
-import { words } from "../i18n/words.ts";
+import { locale, words } from "../i18n/words.ts";
 
 /** What an error says to people. */
 export function errorText(e: unknown): string {
@@ -14,11 +14,23 @@ export function errorText(e: unknown): string {
 }
 
 const amount = /\d[\d.hms]*(?: [KMGT]iB)?/g; // a number, a duration or a size
+const amountOrWait = new RegExp(`(?:\\d+|\\ba) (?:second|minute|hour)s?|${amount.source}`, "g");
 
-/** Looks up a sentence of the server: see i18n/reasons.ts. */
+/** Looks up a sentence of the server, or else both of its clauses: see i18n/reasons.ts and clauses.ts. */
 function translated(reason: string): string | undefined {
-  const [key, amounts] = [reason.replace(amount, "#"), reason.match(amount)];
-  return Object.hasOwn(words.reasons, key) ? words.reasons[key]!.replace(/#/g, () => amounts?.shift() ?? "") : undefined;
+  const clauses = reason.split(": ").map((clause) => lookUp(clause, amountOrWait));
+  return lookUp(reason, amount) ?? (clauses.every(Boolean) ? clauses.join(" ") : undefined);
+}
+
+function lookUp(text: string, variable: RegExp): string | undefined {
+  const [key, amounts] = [text.replace(variable, "#"), text.match(variable)];
+  return Object.hasOwn(words.reasons, key) ? words.reasons[key]!.replace(/#/g, () => localAmount(amounts?.shift() ?? "")) : undefined;
+}
+
+/** Translates a wait such as "a second" or "24 hours". */
+function localAmount(text: string): string {
+  const unit = /second|minute|hour/.exec(text)?.[0];
+  return unit ? (parseInt(text) || 1).toLocaleString(locale, { style: "unit", unit, unitDisplay: "long" }) : text;
 }
 
 /** Returns the server's reason for a failure in the user's language. An unknown one, as from a moderation hook, keeps its own. */

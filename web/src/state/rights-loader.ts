@@ -22,7 +22,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
     changes.value++;
   };
   // The server may have restarted with other flags, which no replay tells.
-  for (const type of ["ready", "reset", "community_changed"] as const) events.on(type, outdate);
+  for (const type of ["ready", "reset", "community_changed", "trusted"] as const) events.on(type, outdate);
   events.on("room_removed", ({ id }) => set(id));
   let size = 0; // of the open room, before an event
   effect(() => void (size = store.rooms.get(open.value)?.members ?? 0));

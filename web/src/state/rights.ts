@@ -8,7 +8,7 @@ import type { ChatStore } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 import { remember, remembered } from "../offline/local-storage.ts";
 
-export interface KnownRights extends Pick<Rights, "alone" | "mention_limit" | "no_uploads" | "members_manage" | "app_mode" | "external_session" | "factor_missing" | "factor_due"> {
+export interface KnownRights extends Pick<Rights, "alone" | "newcomer" | "mention_limit" | "no_uploads" | "members_manage" | "app_mode" | "external_session" | "factor_missing" | "factor_due"> {
   rights: Right[];
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;
@@ -41,7 +41,7 @@ export function can(room: string, right: Right): boolean {
   return r.role ? ["react", "leave"].includes(right) || (!r.announcement && ["post", "edit_own", "delete_own"].includes(right)) : right === "join";
 }
 
-export const mayOnServer = (right: "create_room" | "invite" | "moderate" | "administer"): boolean => can("", right);
+export const mayOnServer = (right: "invite" | "moderate" | "administer"): boolean => can("", right);
 
 /** Reports whether the user moderates or administers the server. An older node lists only the second. */
 export const isStaff = (): boolean => can("", "moderate") || can("", "administer");
@@ -53,8 +53,11 @@ export const isGuest = (): boolean => store?.me.value?.role === "guest";
 
 export const mayUpload = (): boolean => !knownRights.value[""]?.no_uploads;
 
-/** Whether the user may start direct rooms. */
-export const mayOpenDirect = (): boolean => !knownRights.value[""]?.no_direct_rooms;
+/** Whether to offer new direct rooms. A newcomer who only has to wait keeps the offer, and the server says for how long. */
+export const mayOpenDirect = (): boolean => !knownRights.value[""]?.no_direct_rooms || knownRights.value[""].newcomer?.direct_later === true;
+
+/** The same for other rooms. */
+export const mayCreateRoom = (): boolean => can("", "create_room") || knownRights.value[""]?.newcomer?.rooms_later === true;
 
 /** Returns the time, by `Date.now`, until which slow mode made the user wait when the rights were loaded. */
 export const postAt = (room: string): number => knownRights.value[room]?.postAt ?? 0;

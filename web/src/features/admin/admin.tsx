@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { loadAdminWords, words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
-import { isStaff, knownRights, mayOnServer } from "../../state/rights.ts";
+import { isAppMode, isStaff, knownRights, mayOnServer } from "../../state/rights.ts";
 import { Brand } from "../../ui/brand.tsx";
 import { closeDialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
@@ -23,6 +23,7 @@ import { Glyph } from "./glyph.tsx";
 import { Groups } from "./groups.tsx";
 import { Invitations } from "./invitations.tsx";
 import { adminHref, cameFrom, ReportsBadge } from "./link.tsx";
+import { Newcomers } from "./newcomers.tsx";
 import { OlderNodes } from "./older-nodes.tsx";
 import { useOpenReports } from "./open-reports.ts";
 import { Overview } from "./overview.tsx";
@@ -41,6 +42,7 @@ type Group = keyof typeof words.sectionGroups;
 const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   overview: Overview,
   reports: Reports,
+  newcomers: Newcomers,
   people: People,
   groups: Groups,
   rooms: Rooms,
@@ -61,17 +63,17 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
 const groups: Record<Group, Section[]> = {
   community: ["settings", "permissions", "rooms", "emoji"],
   accounts: ["people", "groups", "invitations"],
-  moderation: ["reports", "bans", "audit"],
+  moderation: ["reports", "newcomers", "bans", "audit"],
   integrations: ["bots", "webhooks", "calls"],
   system: ["retention", "server"],
 };
 
 /** The sections that moderators of the server may open, in the order of their navigation. */
-const forModerators: Section[] = ["reports", "bans", "audit"];
+const forModerators: Section[] = ["reports", "newcomers", "bans", "audit"];
 
 /** Returns the sections that the user may open. The moderators of rooms have only their reports. */
 function allowedSections(): Section[] {
-  if (mayOnServer("administer")) return Object.keys(sections) as Section[];
+  if (mayOnServer("administer")) return (Object.keys(sections) as Section[]).filter((name) => name !== "newcomers" || !isAppMode());
   return isStaff() ? forModerators : ["reports"];
 }
 
@@ -130,7 +132,7 @@ function Admin({ asked }: { asked: string }) {
               {Object.entries(groups).map(([group, members]) => (
                 <div key={group}>
                   <p id={`sections-${group}`}>{words.sectionGroups[group as Group]}</p>
-                  <ul aria-labelledby={`sections-${group}`}>{members.map(link)}</ul>
+                  <ul aria-labelledby={`sections-${group}`}>{members.filter((name) => names.includes(name)).map(link)}</ul>
                 </div>
               ))}
             </>

@@ -80,7 +80,7 @@ function showRooms(chat: Chat, { id, name }: AdminGroup): void {
       fields: [roomField(chat, { name: "room", label: words.room, required: true })],
       submit: common.add,
       then: async (v) => {
-        const [room] = await pickedRooms(chat, "room", v["room"]);
+        const [room] = await pickedRooms("room", v["room"]);
         await change("PUT", path(room!));
       },
     });

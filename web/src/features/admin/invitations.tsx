@@ -103,7 +103,7 @@ function askInvitation(chat: Chat): void {
     title: words.invite,
     fields: (v) => (v["public"] === "true" ? forPublic : personal),
     submit: words.createLink,
-    then: (v) => (v["public"] === "true" ? invitePublic(v) : invitePersonally(chat, v)),
+    then: (v) => (v["public"] === "true" ? invitePublic(v) : invitePersonally(v)),
   });
 }
 
@@ -112,8 +112,8 @@ async function invitePublic(v: Values): Promise<void> {
   reveal(words.invite, words.invitationLink, link, until);
 }
 
-async function invitePersonally(chat: Chat, v: Values): Promise<void> {
-  const guest = v["guest_rooms"]!.trim() ? { guest_rooms: await pickedRooms(chat, "guest_rooms", v["guest_rooms"]) } : {};
+async function invitePersonally(v: Values): Promise<void> {
+  const guest = v["guest_rooms"]!.trim() ? { guest_rooms: await pickedRooms("guest_rooms", v["guest_rooms"]) } : {};
   const email = v["email"];
   const { link, until, mail } = await createInvitation({ ...(email && { email, language: common.lang }), note: v["note"]!, uses: Number(v["uses"]), expires_in_s: Number(v["expires_in_s"]), admin: v["admin"] === "true", ...guest });
   reveal(words.invite, words.invitationLink, link, email ? `${mailReport(email, mail)} ${until}` : until);

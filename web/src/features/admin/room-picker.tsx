@@ -1,4 +1,4 @@
-// The one field for choosing rooms. It finds every room that the user may name, by any words of its title or name.
+// The one field for choosing rooms. It finds every room, by any words of its title or name.
 //
 // Its value has a line for the typed text, and one with the id of each chosen room. `pickedRooms` turns that into ids, so
 // a title that was typed in full works without a click on its suggestion.
@@ -9,11 +9,9 @@ import { useRef } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/dialog-words.ts";
 import type { Chat } from "../../state/chat.ts";
-import { mayOnServer } from "../../state/rights.ts";
-import { publicRooms } from "../../state/room-changes.ts";
 import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
-import { folded, hasWords } from "../../text/matching.ts";
+import { folded } from "../../text/matching.ts";
 import type { ControlProps, Field } from "../../ui/field.tsx";
 import { fieldError } from "../../ui/form.tsx";
 import { Icon } from "../../ui/icon.tsx";
@@ -39,19 +37,19 @@ interface RoomField extends Pick<Field, "name" | "label" | "hint" | "required"> 
 /** Returns a form's field for rooms. Read its value with `pickedRooms`. */
 export function roomField(chat: Chat, { several = false, chosen = [], ...field }: RoomField): Field {
   const initial = chosen.map(({ id, name }) => ({ id, label: roomLabel(chat, id, name) || id }));
-  return { ...field, control: (props) => <RoomPicker chat={chat} several={several} initial={initial} control={props} /> };
+  return { ...field, control: (props) => <RoomPicker several={several} initial={initial} control={props} /> };
 }
 
 /** Returns the ids of the rooms in a field's value. It throws an error for that field if the typed text is no room. */
-export async function pickedRooms(chat: Chat, field: string, value = ""): Promise<string[]> {
+export async function pickedRooms(field: string, value = ""): Promise<string[]> {
   const lines = value.split("\n").filter(Boolean);
-  const ids = await Promise.all(lines.map(async (line) => (line.startsWith(chosenMark) ? line.trim() : typedRoom(chat, field, line))));
+  const ids = await Promise.all(lines.map(async (line) => (line.startsWith(chosenMark) ? line.trim() : typedRoom(field, line))));
   return [...new Set(ids)];
 }
 
-async function typedRoom(chat: Chat, field: string, text: string): Promise<string> {
+async function typedRoom(field: string, text: string): Promise<string> {
   const wanted = [text, text.replace(/^#/, "")].map(folded);
-  const found = await findRooms(chat, text, mostCompared);
+  const found = await findRooms(text, mostCompared);
   const exact = found.filter((r) => wanted.includes(folded(roomName(r))) || wanted.includes(r.name));
   if (exact.length > 1) throw fieldError(field, words.roomPicker.several);
   const room = exact[0] ?? (await referredRoom(text));
@@ -61,20 +59,16 @@ async function typedRoom(chat: Chat, field: string, text: string): Promise<strin
 
 /** Looks up an id or a key, which no search finds. */
 async function referredRoom(text: string): Promise<Found | undefined> {
-  if (!mayOnServer("administer") || /^\.+$/.test(text)) return undefined; // a URL would drop a segment of dots
+  if (/^\.+$/.test(text)) return undefined; // a URL would drop a segment of dots
   return get<Found>(`/admin/rooms/${encodeURIComponent(text)}`).catch((e: unknown) => {
     if (hasCode(e, "not_found")) return undefined;
     throw e;
   });
 }
 
-/** Administrators find all rooms, and others their own and the public ones. */
-async function findRooms(chat: Chat, text: string, most: number): Promise<Found[]> {
+/** Reads pages until it has `most` rooms, because a page may be short. */
+async function findRooms(text: string, most: number): Promise<Found[]> {
   const search = text.replace(/^#/, "");
-  if (!mayOnServer("administer")) {
-    const all = [...chat.store.rooms.joined.peek().filter((r) => !r.direct), ...(await publicRooms()).filter((r) => !r.role)];
-    return all.filter((r) => hasWords(`${roomName(r)} ${r.name}`, search));
-  }
   const found: Found[] = [];
   for (let after: string | null = ""; after !== null && found.length < most; ) {
     const page: AdminRoomList = await get("/admin/rooms", { kind: "named", search, after });
@@ -93,13 +87,12 @@ function choiceOf(r: Found): Choice {
 const byCloseness = (a: Found, b: Found): number => Number(a.archived ?? false) - Number(b.archived ?? false) || roomName(a).length - roomName(b).length;
 
 interface RoomPickerProps {
-  chat: Chat;
   several: boolean;
   initial: { id: string; label: string }[];
   control: ControlProps;
 }
 
-function RoomPicker({ chat, several, initial, control }: RoomPickerProps) {
+function RoomPicker({ several, initial, control }: RoomPickerProps) {
   const rooms = useSignal(initial);
   const found = useSignal<Found[]>([]);
   const active = useSignal(0);
@@ -113,7 +106,7 @@ function RoomPicker({ chat, several, initial, control }: RoomPickerProps) {
     const mine = ++turn.current;
     await new Promise((done) => setTimeout(done, typingPause));
     if (mine !== turn.current || !input.current) return;
-    const all = await findRooms(chat, input.current.value.trim(), mostShown + rooms.peek().length).catch(() => []); // offline: sending says so
+    const all = await findRooms(input.current.value.trim(), mostShown + rooms.peek().length).catch(() => []); // offline: sending says so
     // A list that opens after the user has moved on would shift the form under their pointer.
     if (mine !== turn.current || input.current !== document.activeElement) return;
     answered.current = mine;

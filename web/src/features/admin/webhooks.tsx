@@ -53,7 +53,7 @@ function askIncoming(chat: Chat): void {
     ],
     submit: words.create,
     then: async (v) => {
-      const [room] = await pickedRooms(chat, "room", v["room"]);
+      const [room] = await pickedRooms("room", v["room"]);
       const { path } = await change<CreatedIncomingWebhook>("POST", incoming, { ...v, room });
       reveal(words.newIncoming, words.url, location.origin + base + path.slice(1), words.incomingHint);
     },
@@ -112,8 +112,8 @@ function chosenEvents(v: Values, before: string[] = []): string[] {
   return events;
 }
 
-async function chosenRooms(chat: Chat, v: Values): Promise<string[] | undefined> {
-  const rooms = await pickedRooms(chat, "rooms", v["rooms"]);
+async function chosenRooms(v: Values): Promise<string[] | undefined> {
+  const rooms = await pickedRooms("rooms", v["rooms"]);
   return rooms.length > 0 ? rooms : undefined;
 }
 
@@ -122,7 +122,7 @@ function askOutgoing(chat: Chat): void {
     title: words.newOutgoing,
     fields: outgoingFields(chat),
     submit: words.create,
-    then: async (v) => showSecret(await change("POST", outgoing, { url: v["url"]!.trim(), events: chosenEvents(v), rooms: await chosenRooms(chat, v) })),
+    then: async (v) => showSecret(await change("POST", outgoing, { url: v["url"]!.trim(), events: chosenEvents(v), rooms: await chosenRooms(v) })),
   });
 }
 
@@ -131,7 +131,7 @@ function editOutgoing(chat: Chat, w: OutgoingWebhook): void {
     title: words.editOutgoing,
     fields: outgoingFields(chat, w),
     then: async (v) => {
-      const rooms = await chosenRooms(chat, v);
+      const rooms = await chosenRooms(v);
       // The request replaces the list of events, so it starts from the current one.
       const now = groups.some((name) => name in v) ? ((await get<OutgoingWebhookList>(outgoing)).items.find(({ id }) => id === w.id) ?? w) : undefined;
       await change("PATCH", `${outgoing}/${w.id}`, { url: v["url"]?.trim(), events: now && chosenEvents(v, now.events), rooms, all_rooms: "rooms" in v && !rooms ? true : undefined });

@@ -24,6 +24,7 @@ import { banFromServer, mayBan } from "../moderation/may-ban.ts";
 import { mayRemove } from "../moderation/may-remove.ts";
 import { banAndDelete, banFromRoom } from "../moderation/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
+import { NewcomerNote } from "./newcomer-note.tsx";
 import { PauseControl } from "./pause.tsx";
 import css from "./profile.css?inline";
 import { statusWithEnd } from "./status.tsx";
@@ -75,6 +76,7 @@ export function Person(props: PersonProps) {
               {time && <li><Icon name="clock" />{words.localTime(time)}</li>}
               {teams.length > 0 && <li><Icon name="users" />{teams.join(" ")}</li>}
             </ul>
+            {mayOnServer("moderate") && user.role === "user" && !isAppMode() && <NewcomerNote chat={chat} id={id} />}
             {id === chat.store.myId ? <OwnActions chat={chat} /> : <Actions {...props} user={user} active={profile ? !profile.inactive : !isGuest()} />}
           </>
         )}

@@ -3,7 +3,7 @@
 import { words } from "../../i18n/lazy-words.ts";
 import { communityName } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
-import { isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { isGuest, mayCreateRoom, mayOpenDirect } from "../../state/rights.ts";
 import { isolated } from "../../text/isolate.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom } from "./open-dialog.tsx";
@@ -16,7 +16,7 @@ export function Welcome() {
       <h1>{words.welcome(isolated(communityName() || "…"))}</h1>
       <p>{isGuest() ? words.guestWelcome : words.welcomeText}</p>
       <div class="actions">
-        {mayOnServer("create_room") && (
+        {mayCreateRoom() && (
           <button type="button" class="primary" onClick={() => makeRoom(chat)}>
             {words.makeRoom}
           </button>

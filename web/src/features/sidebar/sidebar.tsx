@@ -4,7 +4,7 @@ import { words } from "../../i18n/words.ts";
 import { base } from "../../offline/base-path.ts";
 import { layout, setLayout } from "../../state/categories.ts";
 import { useChat } from "../../state/context.ts";
-import { isGuest, knownRights, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { isGuest, knownRights, mayCreateRoom, mayOpenDirect } from "../../state/rights.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { home, roomHref, route } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -111,7 +111,7 @@ function Rooms({ id, name, collapsed, shown, all }: Section) {
           </button>
         </h2>
         {id === "ROOMS" && !isGuest() && <IconButton name="compass" label={words.browseRooms} tabIndex={-1} onClick={() => browseRooms(chat)} />}
-        {id === "ROOMS" && mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} tabIndex={-1} onClick={() => makeRoom(chat)} />}
+        {id === "ROOMS" && mayCreateRoom() && <IconButton name="plus" label={words.makeRoom} tabIndex={-1} onClick={() => makeRoom(chat)} />}
         {id === "DIRECT" && mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} tabIndex={-1} onClick={() => messageSomeone(chat)} />}
       </div>
       <VirtualList keys={shown} row={link} current={chat.rooms.open.value} />
@@ -123,7 +123,7 @@ function Rooms({ id, name, collapsed, shown, all }: Section) {
         <div class="none">
           <p>{words.noRooms}</p>
           {!isGuest() && <button type="button" onClick={() => browseRooms(chat)}>{words.browseRooms}</button>}
-          {mayOnServer("create_room") && (
+          {mayCreateRoom() && (
             <button type="button" onClick={() => makeRoom(chat)}>
               {words.makeRoom}
             </button>

@@ -1,0 +1,36 @@
+// The server joins these with a colon, as cause and remedy, when it refuses a newcomer or a stranger's registration. Each
+// language translates all of them, among its reasons. # stands for an amount or a wait. TestNewcomerIsToldWhy reads them
+// in a browser.
+
+export type Clause =
+  | "new accounts cannot create rooms yet"
+  | "new accounts cannot start direct rooms yet"
+  | "new accounts cannot add people to rooms yet"
+  | "new accounts cannot invite people yet"
+  | "new accounts cannot manage rooms yet"
+  | "new accounts cannot upload files yet"
+  | "new accounts cannot upload files of more than # yet"
+  | "new accounts cannot post in more than # rooms yet"
+  | "new accounts cannot edit messages yet"
+  | "new accounts cannot delete messages yet"
+  | "new accounts cannot change their username yet"
+  | "new accounts cannot change their display name yet"
+  | "new accounts cannot delete their account yet"
+  | "new accounts cannot delete all their messages yet"
+  | "you can in #, or once a moderator trusts you"
+  | "you can # after your first post, or once a moderator trusts you"
+  | "new accounts cannot post this often"
+  | "new accounts cannot edit this often"
+  | "new accounts cannot upload this often"
+  | "new accounts cannot react or vote this often"
+  | "new accounts cannot report this often"
+  | "you can again in #"
+  | "a moderator has paused new accounts"
+  | "you can post again in #, or once a moderator trusts you"
+  | "you can edit again in #, or once a moderator trusts you"
+  | "you can upload again in #, or once a moderator trusts you"
+  | "you can react or vote again in #, or once a moderator trusts you"
+  | "a moderator has paused registrations"
+  | "registrations from your network are closed because of spam"
+  | "too many accounts were created from your network"
+  | "try again in #, or ask for a personal invitation";
