@@ -11,6 +11,9 @@ import (
 // adminGets are the rows of what administrators read.
 func (w *costWorld) adminGets() []costRow {
 	get := func(op, what, path string) costRow { return w.getAs("root", op, what, "/admin"+path) }
+	ofMember := get("adminListRooms", "of a member, limit 50", "/rooms?limit=50&member=ann")
+	ofMember.always = 50 * engine.MaxDirect
+	ofMember.why = "each direct room lists its people, at most 16"
 	return []costRow{
 		get("adminListUsers", "limit 50", "/users?limit=50"),
 		get("adminGetUser", "", "/users/ann"),
@@ -19,7 +22,7 @@ func (w *costWorld) adminGets() []costRow {
 		get("adminGetProviderLink", "", "/users/ann/provider"),
 		get("adminListProviderMoves", "", "/provider/moves"),
 		get("adminListRooms", "limit 50", "/rooms?limit=50"),
-		get("adminListRooms", "of a member, limit 50", "/rooms?limit=50&member=ann"),
+		ofMember,
 		get("adminGetRoom", "", "/rooms/room-00000"),
 		get("adminListMembers", "limit 50", "/rooms/"+w.hall.String()+"/members?limit=50"),
 		get("adminListPresence", "", "/presence?user=ann&user=sub:7"),
