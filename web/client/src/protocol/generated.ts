@@ -2158,8 +2158,11 @@ export interface NewcomerRights {
   max_rooms: number;
   /** Bytes of a file */
   max_upload: number;
+  direct_later?: boolean;
   /** How much longer a moderator's pause keeps all newcomers from posting */
   paused_ms?: number;
+  /** And DirectLater are set if only the wait keeps the caller from creating rooms, or from starting direct ones */
+  rooms_later?: boolean;
 }
 
 /** What applies to all newcomers */
