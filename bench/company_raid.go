@@ -62,7 +62,7 @@ func (r *companyRun) playRaid() error {
 // stage has each raider register with a public invitation, join the hall, and post.
 func (x *raid) stage() error {
 	var invitation struct{ Invite string }
-	if err := x.admin(x.ctx, &invitation, "invite", "add", "--public"); err != nil {
+	if err := x.admin(x.ctx, &invitation, "invite", "add", "--anybody"); err != nil {
 		return err
 	}
 	c := newCaller(x.ctx, x.nodes[0].URL)

@@ -173,7 +173,8 @@ func completeFromWrite(entry *AuditEntry, events []committed) {
 		}
 	}
 	first, last := events[0], events[len(events)-1]
-	if first.Kind == KindUserCreated && made.Room.IsZero() { // a new room may create accounts for its members
+	// A new room may create accounts for its members, and the first administrator's account creates a room.
+	if first.Kind == KindUserCreated && (made.Room.IsZero() || entry.Action == "add_user") {
 		made.User = first.User
 	}
 	// A purge proceeds room by room, so its first write does not show its extent.

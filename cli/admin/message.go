@@ -63,7 +63,11 @@ func messageDeleteCommand() *cli.Command {
 		Description: "Example:\n   klatch admin message delete 01K3ZQ3V9XPT7Q2S7ZQX5M8F4D --yes",
 		Flags:       destroyFlags(),
 	}, func(e *adminCommand) error {
-		m, err := fetch[engine.Message](e, resource("message", e.Args().First()))
+		message := resource("message", e.Args().First())
+		if e.Bool("yes") && !e.Bool("dry-run") { // moderators can delete it, but not fetch it below /admin
+			return e.change("DELETE", message, nil, "%s is deleted", e.Args().First())
+		}
+		m, err := fetch[engine.Message](e, message)
 		if err != nil {
 			return err
 		}

@@ -65,7 +65,11 @@ func messageColumns[T any](e *adminCommand, message func(*T) *engine.Message) []
 // have only ids.
 func (e *adminCommand) userName(id engine.ID) string {
 	return e.nameOf("user", id, func() (string, error) {
-		u, err := fetch[adminAccount](e, resource("user", id.String()))
+		account := resource("user", id.String())
+		if e.node.rest.Token != "" { // it may be a moderator's, who cannot read /admin/users
+			account.path = "/users/" + id.String()
+		}
+		u, err := fetch[engine.User](e, account)
 		return u.Username, err
 	})
 }

@@ -92,7 +92,7 @@ func (n *adminNode) sentence(no *client.Error, t target) string {
 	case engine.CodeUnauthorized:
 		return fmt.Sprintf("the node %s rejected this token: %s; POST /api/v1/login returns a new one", n.where, detail)
 	case engine.CodeForbidden:
-		if n.rest.Token != "" {
+		if n.rest.Token != "" && detail == engine.ErrForbidden.Message { // other refusals name their remedy
 			return fmt.Sprintf("%s: --url needs the token of an administrator; --data on the node's machine needs none", detail)
 		}
 	case engine.CodeRateLimited, engine.CodeNotCaughtUp, engine.CodeUnavailable:

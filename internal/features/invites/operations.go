@@ -27,8 +27,8 @@ var Feature = feature.Feature{Name: "invite", Summary: "invitations to create an
 		Method: "POST", Path: "/admin/invites", Creates: true, Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addAndMail),
 		Command: "add", Usage: "create an invitation, and print it", Secret: "invite", Prepare: checkUses,
 		Help: "The invitation is a secret: the first people who use it create the accounts, one unless --uses says otherwise. It is not shown again. With --email, the exit code is 0 only if the mail server has accepted the mail.\n\n" +
-			"With --public it is for a README: any number of people may use it, and become newcomers. It works until you revoke it, unless you give --expires. Like every invitation, it ends when its creator is no longer an administrator.",
-		Samples: []string{`--note "for ada"`, `--uses 20 --note "the choir"`, "--public --note README", "--admin --expires 1h", "--guest-room general"}},
+			"With --anybody it is public, for a README: any number of people may use it, and become newcomers. It works until you revoke it, unless you give --expires. Like every invitation, it ends when its creator is no longer an administrator.",
+		Samples: []string{`--note "for ada"`, `--uses 20 --note "the choir"`, "--anybody --note README", "--admin --expires 1h", "--guest-room general"}},
 	{ID: "adminListInvites", Access: feature.Admin, Summary: "The newest 1,000 invitations and all open public ones, on one page",
 		Method: "GET", Path: "/admin/invites", Handler: feature.Handle(listInvitations),
 		Command: "list", Usage: "list invitations, including used ones"},
@@ -65,7 +65,7 @@ type newInvitation struct {
 	Uses      int    `json:"uses,omitempty" schema:"minimum=0,maximum=1000" flag:"uses" usage:"how many PEOPLE may use it, at most 1000" default:"1"`                // how many people may use it; absent or 0: one. An invitation for an administrator is for one
 
 	// Public lets any number of people use it, whose accounts are newcomers. It excludes admin, uses, guest_rooms and email.
-	Public bool `json:"public,omitempty" flag:"public" usage:"for a README: permanent, for any number of people, who become newcomers"`
+	Public bool `json:"public,omitempty" flag:"anybody" usage:"a public one, for a README: permanent, for any number of people, who become newcomers"`
 
 	// GuestRooms makes the accounts guests, who join these rooms and no default ones.
 	GuestRooms []string `json:"guest_rooms,omitempty" schema:"maxItems=20" flag:"guest-room" usage:"for a guest, who sees only this ROOM; may be repeated"`
