@@ -88,8 +88,8 @@ func auditTextOwner(a *AuditEntry, field string) RecordOwner {
 	return OfRoom(a.Room)
 }
 
-// auditKey returns the key of an entry. Newer entries have lower keys, so that they are listed first.
-func auditKey(id ID) string {
+// NewestFirst returns a key by which later IDs are listed first, such as the key of an entry.
+func NewestFirst(id ID) string {
 	for i := range id {
 		id[i] = ^id[i]
 	}
@@ -101,7 +101,7 @@ func AuditIn(b *Batch, entry AuditEntry) error {
 	return b.audit(b.newAuditKey(), entry)
 }
 
-func (b *Batch) newAuditKey() string { return auditKey(b.Id(b.Stamp())) }
+func (b *Batch) newAuditKey() string { return NewestFirst(b.Id(b.Stamp())) }
 
 func (b *Batch) audit(key string, entry AuditEntry) error {
 	entry.Details = maps.Clone(entry.Details)

@@ -10,7 +10,7 @@ import (
 func (e *Engine) AuditEntries(after ID, limit int) (entries []AuditEntry, next ID, err error) {
 	key := ""
 	if !after.IsZero() {
-		key = auditKey(after)
+		key = NewestFirst(after)
 	}
 	records, err := e.store.RecordsAfter(ID{}, auditLog.Name, key, limit+1)
 	for i := range records {

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"encoding/hex"
 	"fmt"
 	"time"
 
@@ -43,14 +42,6 @@ var (
 	// NewcomerPauses holds the end of the pause, with an empty key.
 	NewcomerPauses = RecordType[Time]{Name: "server.newcomer-pause", Owner: lifecycle.Server}
 )
-
-// NewestFirst returns a key by which later IDs are listed first.
-func NewestFirst(id ID) string {
-	for i := range id {
-		id[i] = ^id[i]
-	}
-	return hex.EncodeToString(id[:])
-}
 
 // DefaultNewcomerWait is how long a newcomer waits after their first post.
 const DefaultNewcomerWait = 24 * time.Hour
