@@ -28,7 +28,7 @@ type heard struct {
 func (h heard) String() string { return fmt.Sprintf("%d %v %.200q", h.status, h.header, h.body) }
 
 // maxHeard is more than all answers on a connection have.
-const maxHeard = 32 << 20
+const maxHeard = 64 << 20
 
 // dial connects as its own client, which keeps no rule of HTTP.
 func (a *abused) dial(protocols ...string) net.Conn {

@@ -61,6 +61,7 @@ func TestRemedyOfACME(t *testing.T) {
 		a.misrouted.Store(true)
 		time.Sleep(certificateLifetime - 6*time.Minute)
 		x = examineConfigured(t, c)
+		x.step() // the node's first look may find the problem before its first request has failed
 		x.begins("certificate_expiring", chatName)
 		x.wantText("the problem", x.finds("certificate_expiring"), "connection: nothing responds on port 443")
 		x.wantText("the log", x.logs.String(), "nothing responds on port 443")

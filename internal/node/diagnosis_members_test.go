@@ -261,7 +261,7 @@ func TestRemediesForANodeThatWaits(t *testing.T) {
 		remedy func(p *memberPair)
 		signIn int
 	}{
-		{"start the members that it waits for", func(p *memberPair) { p.a.startAgain(p.aFlags) }, http.StatusUnauthorized},
+		{"start the members that it waits for", func(p *memberPair) { p.a.startAgain(p.aFlags) }, http.StatusForbidden},
 		{"klatch cluster serve-alone", func(p *memberPair) { succeed(p.b.t, p.b.clusterRequest("serve-alone", object{})) }, http.StatusOK},
 	} {
 		runInSimulation(t, c.advice, func(t *testing.T) {

@@ -81,6 +81,7 @@ var editedDialogs = map[string][]editedDialog{
 		{"admin/editOutgoing", "#webhooks > Manage WEBHOOK > Edit", "url"},
 		{"admin/askName", "#emoji > upload", "name"},
 		{"admin/Retention", "#retention", "keep_s"},
+		{"admin/Permissions", "#permissions", "upload"},
 		{"admin/Settings", "#settings", "contact"},
 	},
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +28,9 @@ func (c comparison) mayDiffer(path string, was, got any) bool {
 	case "backlog":
 		// A restored copy does not send the events that waited for the original's webhooks.
 		return c.form != "directory" && got == 0.0
+	case "reason":
+		// No message notifies during the quiet hours of the story.
+		return strings.HasSuffix(route, "/notification") && c.read.As == "bob" && got == nil && mayBeQuiet(c.now)
 	case "status":
 		// Only v0.1.0 showed who is online in a room to people outside it.
 		return c.Release == "v0.1.0" && was == "offline" && got == nil
@@ -37,6 +41,12 @@ func (c comparison) mayDiffer(path string, was, got any) bool {
 		return before(c.Release, "v0.5.0") && got == was.(float64)+change
 	}
 	return false
+}
+
+// mayBeQuiet reports whether a time is near the hours from 22:00 to 07:00 in Berlin, in winter or in summer.
+func mayBeQuiet(now time.Time) bool {
+	hour := now.UTC().Hour()
+	return hour >= 19 || hour <= 6
 }
 
 // margin covers the time between the node's look at the clock and the test's.
@@ -59,6 +69,9 @@ func (c comparison) losses(got response) []string {
 		}
 		return nil
 	}
+	if want.Status == http.StatusUnauthorized && isDisabledSignIn(got) {
+		return nil
+	}
 	if got.Status != want.Status {
 		return []string{fmt.Sprintf("status %d, was %d: %v", got.Status, want.Status, got.Result)}
 	}
@@ -66,6 +79,11 @@ func (c comparison) losses(got response) []string {
 		return nil
 	}
 	return c.values("", want.Result, got.Result)
+}
+
+// isDisabledSignIn reports whether a response refuses a disabled account, which v0.7.0 did with 401.
+func isDisabledSignIn(r response) bool {
+	return r.Status == http.StatusForbidden && strings.HasPrefix(text(field(r.Result, "detail")), "this account is disabled")
 }
 
 func (c comparison) values(path string, want, got any) (found []string) {
@@ -93,6 +111,9 @@ func (c comparison) values(path string, want, got any) (found []string) {
 }
 
 func (c comparison) lists(path string, want, got []any) (found []string) {
+	if path == ".rights" { // releases add rights, as they add fields
+		got = slices.DeleteFunc(got, func(right any) bool { return !slices.Contains(want, right) && isLaterRight(right) })
+	}
 	if len(got) != len(want) {
 		return []string{fmt.Sprintf("%s is %d long, was %d:\nnow %v\nwas %v", path, len(got), len(want), got, want)}
 	}
@@ -100,6 +121,11 @@ func (c comparison) lists(path string, want, got []any) (found []string) {
 		found = append(found, c.values(fmt.Sprintf("%s[%d]", path, i), want[i], got[i])...)
 	}
 	return found
+}
+
+// isLaterRight reports whether v0.7.0 lacks a right, or withheld it also in a small room.
+func isLaterRight(right any) bool {
+	return slices.Contains([]any{"invite", "moderate", "make_private", "archive_room", "mention_everyone"}, right)
 }
 
 // lasting returns a list without the items that depend on when it is read: those that are newer
