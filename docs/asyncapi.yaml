@@ -2232,11 +2232,13 @@ components:
       description: What limits a new account until its wait ends, or a moderator trusts it
       required: [wait_ms, posted, rooms, max_rooms, max_upload]
       properties:
+        direct_later: {type: boolean}
         max_rooms: {type: integer, minimum: 1}
         max_upload: {type: integer, description: Bytes of a file, minimum: 1}
         paused_ms: {type: integer, description: How much longer a moderator's pause keeps all newcomers from posting, minimum: 1}
         posted: {type: boolean, description: The wait has started}
         rooms: {type: array, description: 'Those in which the caller has posted, without direct ones', items: {$ref: '#/components/schemas/Id'}}
+        rooms_later: {type: boolean, description: 'And DirectLater are set if only the wait keeps the caller from creating rooms, or from starting direct ones'}
         wait_ms: {type: integer, description: What is left of the wait. It starts with the first post outside of direct rooms, minimum: 0}
     NotificationSettings:
       type: object

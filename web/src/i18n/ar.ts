@@ -975,6 +975,7 @@ export const words: Words = {
     "new accounts cannot change their username yet": "لا يمكن للحسابات الجديدة تغيير اسم المستخدم حتى الآن.",
     "new accounts cannot change their display name yet": "لا يمكن للحسابات الجديدة تغيير الاسم المعروض حتى الآن.",
     "new accounts cannot delete their account yet": "لا يمكن للحسابات الجديدة حذف الحساب حتى الآن.",
+    "new accounts cannot delete their account without their messages yet": "لا يمكن حاليًا حذف الحسابات الجديدة إلا مع رسائلها.",
     "new accounts cannot delete all their messages yet": "لا يمكن للحسابات الجديدة حذف كل رسائلها حتى الآن.",
     "you can in #, or once a moderator trusts you": "يمكنك ذلك بعد #، أو عندما يعتمدك مشرف.",
     "you can # after your first post, or once a moderator trusts you": "يمكنك ذلك بعد # من أول رسالة لك، أو عندما يعتمدك مشرف.",

@@ -16,6 +16,7 @@ export type Clause =
   | "new accounts cannot change their username yet"
   | "new accounts cannot change their display name yet"
   | "new accounts cannot delete their account yet"
+  | "new accounts cannot delete their account without their messages yet"
   | "new accounts cannot delete all their messages yet"
   | "you can in #, or once a moderator trusts you"
   | "you can # after your first post, or once a moderator trusts you"

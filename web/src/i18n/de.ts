@@ -969,6 +969,7 @@ export const words: Words = {
     "new accounts cannot change their username yet": "Neue Konten können noch nicht ihren Benutzernamen ändern.",
     "new accounts cannot change their display name yet": "Neue Konten können noch nicht ihren Anzeigenamen ändern.",
     "new accounts cannot delete their account yet": "Neue Konten können noch nicht gelöscht werden.",
+    "new accounts cannot delete their account without their messages yet": "Neue Konten können vorerst nur zusammen mit ihren Nachrichten gelöscht werden.",
     "new accounts cannot delete all their messages yet": "Neue Konten können noch nicht alle ihre Nachrichten löschen.",
     "you can in #, or once a moderator trusts you": "Das geht in #, oder sobald ein Moderator dich freigibt.",
     "you can # after your first post, or once a moderator trusts you": "Das geht # nach deinem ersten Beitrag, oder sobald ein Moderator dich freigibt.",

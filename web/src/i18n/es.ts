@@ -969,6 +969,7 @@ export const words: Words = {
     "new accounts cannot change their username yet": "Las cuentas nuevas aún no pueden cambiar su nombre de usuario.",
     "new accounts cannot change their display name yet": "Las cuentas nuevas aún no pueden cambiar su nombre visible.",
     "new accounts cannot delete their account yet": "Las cuentas nuevas aún no pueden eliminarse.",
+    "new accounts cannot delete their account without their messages yet": "Por ahora, las cuentas nuevas solo pueden eliminarse junto con sus mensajes.",
     "new accounts cannot delete all their messages yet": "Las cuentas nuevas aún no pueden eliminar todos sus mensajes.",
     "you can in #, or once a moderator trusts you": "Podrás dentro de #, o cuando un moderador te apruebe.",
     "you can # after your first post, or once a moderator trusts you": "Podrás # después de tu primer mensaje, o cuando un moderador te apruebe.",

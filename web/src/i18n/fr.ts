@@ -969,6 +969,7 @@ export const words: Words = {
     "new accounts cannot change their username yet": "Les nouveaux comptes ne peuvent pas encore changer de nom d’utilisateur.",
     "new accounts cannot change their display name yet": "Les nouveaux comptes ne peuvent pas encore changer de nom affiché.",
     "new accounts cannot delete their account yet": "Les nouveaux comptes ne peuvent pas encore être supprimés.",
+    "new accounts cannot delete their account without their messages yet": "Pour l’instant, un nouveau compte ne peut être supprimé qu’avec ses messages.",
     "new accounts cannot delete all their messages yet": "Les nouveaux comptes ne peuvent pas encore supprimer tous leurs messages.",
     "you can in #, or once a moderator trusts you": "Ce sera possible dans #, ou dès qu’un modérateur aura approuvé votre compte.",
     "you can # after your first post, or once a moderator trusts you": "Ce sera possible # après votre premier message, ou dès qu’un modérateur aura approuvé votre compte.",

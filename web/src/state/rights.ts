@@ -12,7 +12,7 @@ export interface KnownRights extends Pick<Rights, "alone" | "newcomer" | "mentio
   rights: Right[];
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;
-  banned?: true;
+  banned?: boolean;
   no_direct_rooms?: boolean;
 }
 

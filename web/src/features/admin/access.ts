@@ -14,7 +14,7 @@ import { moderates } from "./open-reports.ts";
 /** Loads the rights outside of rooms again, and reports whether the server responded. */
 export async function recheckRights(): Promise<boolean> {
   const now = await api.request<Rights>("GET", "/me/rights").catch(() => null);
-  if (now) knownRights.value = { ...knownRights.peek(), "": { rights: now.rights, ...(now.factor_due && { factor_due: true }), ...(now.factor_missing && { factor_missing: true }) } };
+  if (now) knownRights.value = { ...knownRights.peek(), "": now };
   return now !== null;
 }
 

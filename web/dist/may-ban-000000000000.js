@@ -1,0 +1,1 @@
+const{7:e,29:t,79:n,113:r}=self.klatchExports;var i=e=>n(`administer`)||r()&&!e.bot&&e.role!==`admin`&&e.role!==`moderator`;function a(n){let r=import(`./words-000000000000.js`).then(e=>e.loadAdminWords());Promise.all([import(`./ban-dialog-000000000000.js`).then(e=>e.r),r]).then(([{banUser:e}])=>e(n)).catch(n=>t(e(n)))}export{i as n,a as t};
