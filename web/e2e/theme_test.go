@@ -111,7 +111,7 @@ func TestAdministrationIsInOrder(t *testing.T) {
 	ada.Click("Administration")
 	ada.section("People")
 	ada.Until("list people by name", `[...document.querySelectorAll("[data-testid=row] strong")].map((e) => e.textContent).join() === "Aaliyah,Ada Lovelace,Bob Kahn"`)
-	ada.Until("have all pages in small groups", `[...document.querySelectorAll(".admin nav ul")].map((e) => e.children.length).join() === "1,3,3,3,3,2"`)
+	ada.Until("have all pages in small groups", `[...document.querySelectorAll(".admin nav ul")].map((e) => e.children.length).join() === "1,4,3,4,3,2"`)
 }
 
 func TestWidgetRolesAndReactions(t *testing.T) {

@@ -154,7 +154,10 @@ func (s *scene) serverStories() []story {
 		{ada.does("adminSetEmoji", picture(s.t, 32, 32), "blob"), ada.does("adminRemoveEmoji", nil, "blob")},
 		{ada.does("adminSetLogo", picture(s.t, 200, 200)), ada.does("adminRemoveLogo", nil)},
 		{ada.does("adminChangeCommunity", jsonBody{"name": "Northwind"})},
-		{ada.does("adminSetPermission", jsonBody{"permission": "create_rooms", "least_rank": "admin"}), ada.does("adminSetPermission", jsonBody{"permission": "create_rooms", "least_rank": "member"})},
+		{ // after the first round, in which bob creates a room
+			1: ada.does("adminSetPermission", jsonBody{"permission": "create_rooms", "least_rank": "admin"}),
+			2: ada.does("adminSetPermission", jsonBody{"permission": "create_rooms", "least_rank": "member"}),
+		},
 		{ada.does("adminSetRoomCategory", jsonBody{"category": "drinks"}, sorted), ada.does("adminSetCategories", categories("Beverages"))},
 		{ada.does("adminSetGroup", jsonBody{"name": "design", "add": []string{"bob"}}), ada.does("adminDeleteGroup", nil, former)},
 		{ada.does("adminAttachGroup", nil, staff, granted), ada.does("adminDetachGroup", nil, staff, granted)},
