@@ -13,6 +13,16 @@ const (
 	// RecordHold is the type of the server's records that put a room on hold. The key is the room's
 	// ID. Nothing of such a room expires or is erased.
 	RecordHold = "room.hold"
+	// RecordPersonHold is the type of the server's records that put a person on hold. The key begins with
+	// their ID and "/". Each room that they are or were in is then on hold, if it is direct or has ever been
+	// private. Erasure also keeps the names of the person, and of all who were in those rooms.
+	RecordPersonHold = "hold.person"
+	// RecordHoldExtra is the type of the server's records that add a room to a hold on a person. The key
+	// begins with the room's ID and "/".
+	RecordHoldExtra = "hold.extra"
+	// RecordWasPrivate is the type of the server's records of rooms that have been private, and may be
+	// public now. The key is the room's ID.
+	RecordWasPrivate = "room.was_private"
 	// RecordErasure begins the types of the records that order an erasure or report on one.
 	RecordErasure = "erasure."
 )
@@ -51,7 +61,7 @@ func (e *Engine) Expire(ctx context.Context, room ID, before Time) (removed int,
 		return 0, false, err
 	}
 	_, err = e.Write(ctx, func(b *Batch) error {
-		if _, err := b.Tx.Record(ID{}, ID{}, RecordHold, room.String()); !errors.Is(err, ErrNotFound) {
+		if held, err := b.Tx.OnHold(room); err != nil || held {
 			return FirstError(err, errOnHold)
 		}
 		return b.Append(&Event{Kind: KindExpired, Room: room, Payload: &step.Expired})

@@ -72,6 +72,9 @@ type Store interface {
 
 	// EachName calls fn for every account that is not deleted, in order of ID.
 	EachName(fn func(id ID, username, displayName string)) error
+	// LastNames returns the names that an account claims, or claimed when it was deleted. They are empty
+	// once an erasure has removed them.
+	LastNames(user ID) (username, displayName string, err error)
 	// UsersNamed lists the accounts that have a username, with or without a suffix.
 	UsersNamed(name string) ([]ID, error)
 	// PossibleUsernames returns at least those names for which UserNamed finds a user, in any order.
@@ -104,6 +107,9 @@ type Store interface {
 	DirectRoomsOpenedBy(ctx context.Context, user ID) ([]ID, error)
 	// RoomsOf lists the rooms of a user in order of ID, after a room (zero: from the start).
 	RoomsOf(user, after ID, limit int) ([]Membership, error)
+	// RoomsEverOf lists the rooms that a user is or was in, in order of ID. They include deleted rooms, and
+	// those whose creation has not arrived.
+	RoomsEverOf(user ID) ([]ID, error)
 	// OpenRoomsOf is RoomsOf without archived rooms. It returns errors.ErrUnsupported while the store
 	// lacks its index of rooms.
 	OpenRoomsOf(user, after ID, limit int) ([]Membership, error)
@@ -238,6 +244,8 @@ type Reader interface {
 	Role(room, user ID) (Role, error) // RoleNone and no error for users who are not members
 	// RoleChanged returns when a user's role in a room was last set or taken away; zero if never.
 	RoleChanged(room, user ID) (Time, error)
+	// OnHold reports whether a room is on hold, by a hold of its own or by one on a person: see RecordHold.
+	OnHold(room ID) (bool, error)
 	// Message returns a message of a room, also a deleted one. A message that is hidden
 	// because it repeats an earlier nonce is not found. Reactions are as reader sees them;
 	// the zero reader has none. A Store leaves out those of users whom reader blocks, a Tx does not.

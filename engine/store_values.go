@@ -52,6 +52,7 @@ const MaxNameHistory = 100
 type RoomState struct {
 	Name    string // without a suffix
 	Private bool
+	Direct  bool
 	Named   Time // when it got Name
 	Deleted Time // zero while it exists
 }

@@ -14,7 +14,7 @@
 //   - Reading history: view_history, cache_newest, cache_page, cache_parts.
 //   - Other queries and their caches: read, expiry_read, cache.
 //   - Indexes: search, activity, thread, room_index.
-//   - Removing content from the disk: erase, compact.
+//   - Removing content from the disk: erase, holds, compact.
 //   - Copying a store: snapshot, export, import.
 //   - Full and failing disks: backpressure, ballast, guard, jobs, wal, manifest.
 //   - Finding and repairing damage: damage, check, rebuild, dump.
@@ -59,7 +59,7 @@
 //
 // When Erase returns, no file of the store has what was deleted or replaced up to its order: texts,
 // attachments' names, records, and the names and password hashes of deleted accounts. Rooms on hold are
-// left alone. Erasure changes nothing that a view shows, and at every moment, also after a crash, the
+// left alone (holds.go). Erasure changes nothing that a view shows, and at every moment, also after a crash, the
 // views follow from the log as it then is.
 //
 // It scans the log, and blanks each obsolete text in the entry and in the view that holds it

@@ -43,6 +43,14 @@ func (x *erasure) account(e *engine.Event) error {
 	}
 	if !r.deleted() {
 		fields = fields[:2] // a node that lacks the later event needs a name
+	} else if r.Username.Value != "" {
+		kept, err := x.s.keepsNames(e.User)
+		if err != nil {
+			return err
+		}
+		if kept {
+			fields = fields[1:2] // only the password
+		}
 	}
 	if changed, err := x.blankTexts(e, r.deleted(), nil, fields...); err != nil || !changed {
 		return err

@@ -34,9 +34,9 @@ func (x *erasure) status(room engine.ID) roomStatus {
 		return st
 	}
 	r, err1 := x.s.RoomState(room)
-	_, err2 := x.s.Record(engine.ID{}, engine.ID{}, engine.RecordHold, room.String())
-	x.note(errors.Join(ignoreNotFound(err1), ignoreNotFound(err2)))
-	st = roomStatus{deleted: r.Deleted != 0, held: err2 == nil}
+	held, err2 := x.s.OnHold(room)
+	x.note(errors.Join(ignoreNotFound(err1), err2))
+	st = roomStatus{deleted: r.Deleted != 0, held: held}
 	x.rooms[room] = st
 	return st
 }

@@ -35,8 +35,8 @@ func (x *eraser) dropMarkers(list []loggedEvent) error {
 	}
 	for part := range slices.Chunk(dead, markersBatch) {
 		err := x.write(func(t *Tx) error {
-			holds, err := x.s.Records(engine.ID{}, engine.RecordHold)
-			if len(holds) > 0 {
+			holds, err := x.s.holds()
+			if !holds.isEmpty() {
 				rooms := newErasure(t)
 				part = slices.DeleteFunc(part, func(e *engine.Event) bool { return rooms.status(e.Room).held })
 			}

@@ -100,11 +100,10 @@ func (s *Store) OldestMessages(fn func(room, oldest engine.ID, roomDeleted bool)
 // HeldFiles calls fn for the content of all messages in rooms that are on hold, deleted ones too. Some
 // of it may have been removed before the hold began.
 func (s *Store) HeldFiles(fn func(engine.StoredFile) error) error {
-	holds, err := s.Records(engine.ID{}, engine.RecordHold)
-	for _, hold := range holds {
-		room, bad := engine.ParseID(hold.Key)
-		if bad != nil || err != nil {
-			continue
+	rooms, err := s.heldRooms()
+	for _, room := range rooms {
+		if err != nil {
+			break
 		}
 		err = s.eachOldest(room, lastPossibleID, func(_ engine.ID, post []byte) (_ bool, err error) {
 			var m message

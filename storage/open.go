@@ -274,7 +274,7 @@ func (s *Store) create(random io.Reader) error {
 		b.Set(localKey(localFormat), appendCount(nil, formatVersion), nil),
 		b.Set(localKey(localOrigin), o[:], nil),
 		b.Set(localKey(localNonces), noncesCompared, nil),
-		b.Set(threadKey(threadComplete), nil, nil),
+		b.Set(threadKey(threadComplete), completeValue, nil),
 		b.Commit(pebble.Sync),
 	); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 //
 //	o | user | room              the role in a room that is not archived
 //	d | user | version | room    the role in a room that the event with this ID has archived
+//	e | user | room              empty: the user is or was in the room
 //
 // Like the list of all rooms, it includes deleted rooms and those whose creation has not arrived.
 //
@@ -20,6 +21,7 @@ import (
 const (
 	indexOpenRoom     = 'o'
 	indexArchivedRoom = 'd'
+	indexEverRoom     = 'e'
 )
 
 // archivedBy returns the event that has archived the room, or zero.
@@ -95,6 +97,42 @@ func (r *viewRepair) indexRoom(k key, v []byte) error {
 		return err
 	}
 	return r.t.indexMember(k.ids[0], k.ids[1], role)
+}
+
+func (t *Tx) indexEverMember(room, user engine.ID) error {
+	return t.set(threadKey(indexEverRoom, user, room), []byte{})
+}
+
+// indexEverMember adds a member's register to the room index.
+func (r *viewRepair) indexEverMember(k key, _ []byte) error {
+	return r.t.indexEverMember(k.ids[0], k.ids[1])
+}
+
+// RoomsEverOf implements engine.Store. Without the index it scans the members of all rooms.
+func (s *Store) RoomsEverOf(user engine.ID) ([]engine.ID, error) {
+	it, err := s.roomIndex(indexEverRoom, user)
+	if errors.Is(err, errors.ErrUnsupported) {
+		return s.scanRoomsEverOf(user)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var rooms []engine.ID
+	for ok := it.First(); ok; ok = it.Next() {
+		rooms = append(rooms, lastID(it.Key()))
+	}
+	return rooms, done(it, nil)
+}
+
+func (s *Store) scanRoomsEverOf(user engine.ID) ([]engine.ID, error) {
+	var rooms []engine.ID
+	err := s.scan([]byte{kindMemberReg}, func(k key, _ []byte) error {
+		if k.ids[1] == user {
+			rooms = append(rooms, k.ids[0])
+		}
+		return nil
+	})
+	return rooms, err
 }
 
 // roomIndex opens a user's part of the index.

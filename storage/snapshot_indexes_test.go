@@ -60,7 +60,7 @@ func expectIndexed(t *testing.T, s, reference *Store, w *world) {
 		c.history(room)
 	}
 	c.unread()
-	for _, kind := range []byte{threadMention, indexOpenRoom, indexArchivedRoom} {
+	for _, kind := range []byte{threadMention, indexOpenRoom, indexArchivedRoom, indexEverRoom} {
 		keys := func(s *Store) (all []string) {
 			noError(t, s.scan(threadPrefix(kind), func(k key, v []byte) error { all = append(all, k.text+string(v)); return nil }))
 			return all
@@ -91,7 +91,7 @@ func TestSnapshotIndexes(t *testing.T) {
 		out := chunkWriter{sum: in.sum}
 		chunk := func(sort byte, k, v []byte) []byte { out.start(sort); out.entry(k, v); return bytes.Clone(out.seal()) }
 		return append(slices.Clone(plain), chunk(chunkIndex, localKey(localApplied), appliedValue(sender.heads.events)),
-			chunk(chunkIndex, threadKey(threadComplete), nil), chunk(chunkIndex, k, nil), chunk(chunkIndexEnd, []byte(version), nil))
+			chunk(chunkIndex, threadKey(threadComplete), completeValue), chunk(chunkIndex, k, nil), chunk(chunkIndexEnd, []byte(version), nil))
 	}
 	cases := map[string][][]byte{
 		"whole":           chunks,

@@ -94,6 +94,7 @@ func (t *Tx) setMember(room, user, version engine.ID, role engine.Role) error {
 	t.invalidate(engine.About(engine.AboutRole, room, user))
 	if old.version.IsZero() {
 		t.noteNewMember(room, user)
+		t.note(t.indexEverMember(room, user))
 	}
 	return t.listMember(room, user, old.role, role)
 }

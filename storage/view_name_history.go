@@ -94,7 +94,7 @@ func (s *Store) RoomState(id engine.ID) (engine.RoomState, error) {
 		if err == nil && r.Created.IsZero() && r.Deleted.IsZero() {
 			err = engine.ErrNotFound
 		}
-		return engine.RoomState{Name: r.Name.Value, Private: r.Private.Value, Named: r.Name.Version.Time(), Deleted: r.Deleted.Time()}, err
+		return engine.RoomState{Name: r.Name.Value, Private: r.Private.Value, Direct: r.Direct.Value, Named: r.Name.Version.Time(), Deleted: r.Deleted.Time()}, err
 	})
 }
 

@@ -20,7 +20,8 @@ import (
 //
 // Neither release keeps the history of rooms' names (view_name_history.go), or the thread index
 // (thread_index.go). Both let the interruption of a stream replace earlier edits. The third release lacks
-// the index of mentions by author (view_mention.go), and the fourth the room index (room_index.go).
+// the index of mentions by author (view_mention.go), and the fourth the room index (room_index.go). Releases
+// up to v0.7.0, which count as the fifth, lack the former members in that index.
 //
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
@@ -29,7 +30,10 @@ import (
 //
 // A new view that depends on events of released kinds needs a step there, another name for localApplied,
 // and a case in completeRelease.
-const localApplied = "applied.5"
+const localApplied = "applied.6"
+
+// localAppliedBefore is localApplied of the fifth release.
+const localAppliedBefore = "applied.5"
 
 var appliedKey = string(localKey(localApplied))
 

@@ -49,6 +49,7 @@ func (r *viewRepair) steps() []repairStep {
 		{"threads", 3, []byte{kindReply}, r.indexReply, nil},
 		{"mentions", 4, []byte{kindMention}, r.indexMention, nil},
 		{"rooms", 5, []byte{kindRoomMember}, r.indexRoom, nil},
+		{"rooms", 6, []byte{kindMemberReg}, r.indexEverMember, nil},
 		{"log", 3, []byte{kindLog}, inlineEvents(r.replayRegister), nil},
 		{"streams", 3, []byte{kindLog}, inlineEvents(r.replayEdit), interrupted},
 		{"streams", 3, interrupted, func(k key, _ []byte) error { return r.t.del(k.build()) }, nil},
@@ -71,7 +72,8 @@ func (r *viewRepair) run() error {
 	if r.from == 0 {
 		r.t.note(errors.Join(r.t.set([]byte(activityAppliedKey), activityValue(r.h.events)), r.t.del(localKey(localNonces))))
 	}
-	r.t.note(errors.Join(r.t.set(threadKey(threadComplete), []byte{}), r.t.del(threadKey(repairPlace))))
+	r.t.note(errors.Join(r.t.set(threadKey(threadComplete), completeValue), r.t.del(threadKey(repairPlace))))
+	r.t.note(r.t.del(localKey(localAppliedBefore)))
 	r.t.note(r.t.set(localKey(localApplied), appliedValue(r.h.events)))
 	if err := r.s.commitInstall(r.t, r.h); err != nil || !r.s.threadRooms.any.Load() {
 		return err
@@ -94,19 +96,23 @@ func (r *viewRepair) begin() error {
 		r.s.log.Info("continuing an interrupted build of the indexes")
 		return nil
 	}
-	stale := [][]byte{threadPrefix(indexOpenRoom), threadPrefix(indexArchivedRoom)}
+	stale := [][]byte{threadPrefix(indexOpenRoom), threadPrefix(indexArchivedRoom), threadPrefix(indexEverRoom)}
+	marks := []byte{threadComplete, threadCompleteBefore, activityApplied, activityBegun}
 	switch r.from = completeRelease(r.s.db, r.h.events); r.from {
 	case 0:
 		stale = [][]byte{localPrefix(localThreads)}
 	case 3:
 		stale = append(stale, threadPrefix(threadMention))
+	case 5:
+		stale = [][]byte{threadPrefix(indexEverRoom)}
+		marks = []byte{threadComplete, threadCompleteBefore}
 	}
 	for _, prefix := range stale {
 		if lower, upper := bounds(prefix); r.s.mayHave(prefix) { // a deleted range slows reads until it is compacted
 			r.t.note(r.t.batch.DeleteRange(lower, upper, nil))
 		}
 	}
-	for _, kind := range []byte{threadComplete, threadCompleteBefore, activityApplied, activityBegun} {
+	for _, kind := range marks {
 		r.t.note(r.t.del(threadKey(kind)))
 	}
 	return r.commit()
@@ -124,6 +130,10 @@ func (s *Store) mayHave(prefix []byte) bool {
 
 // completeRelease returns the oldest release, from the third on, that has applied all events, or 0.
 func completeRelease(r pebble.Reader, events uint64) byte {
+	complete, _ := isPresent(getOf(r, threadKey(threadComplete)))
+	if complete && hasApplied(r, localKey(localAppliedBefore), events) && !nameHistoryDropped(r) {
+		return 5
+	}
 	if indexed, _ := isPresent(getOf(r, threadKey(threadCompleteBefore))); !indexed || nameHistoryDropped(r) {
 		return 0
 	}

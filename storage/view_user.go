@@ -89,6 +89,15 @@ func (t *Tx) User(id engine.ID) (engine.User, error) {
 	return t.s.readShownUser(t, id)
 }
 
+// LastNames implements engine.Store.
+func (s *Store) LastNames(user engine.ID) (username, displayName string, err error) {
+	r, err := readUserRecord(s, user)
+	if err != nil {
+		return "", "", err
+	}
+	return r.Username.Value, r.DisplayName.Value, nil
+}
+
 // UserNamed implements engine.Reader.
 func (s *Store) UserNamed(name string) (engine.ID, error) { return s.named(spaceUser, name) }
 

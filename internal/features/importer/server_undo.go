@@ -10,7 +10,6 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/categories"
-	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -155,8 +154,7 @@ func (u *undo) find(_ context.Context, in undoRequest) (bool, error) {
 }
 
 func (s *Server) isHeld(room engine.ID) (bool, error) {
-	_, held, err := erasure.Holds.Get(s.Store, engine.OfServer, room.String())
-	return held, err
+	return s.Store.OnHold(room)
 }
 
 // clear removes the messages that find has noted in a room, or the whole room if nothing else is in it.

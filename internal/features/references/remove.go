@@ -3,7 +3,6 @@ package references
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"strings"
 	"time"
@@ -47,8 +46,8 @@ func RemoveDangling(ctx context.Context, e *engine.Engine) error {
 		if !gone || err != nil {
 			return false, err
 		}
-		_, err = e.Store().Record(engine.ID{}, engine.ID{}, engine.RecordHold, room.String())
-		return errors.Is(err, engine.ErrNotFound), engine.IgnoreNotFound(err)
+		held, err := e.Store().OnHold(room)
+		return !held, err
 	})
 	if err != nil {
 		return err

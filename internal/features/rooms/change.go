@@ -9,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
 const (
@@ -97,6 +98,10 @@ func checkTitle(s string) error {
 
 var errTitleTaken = &engine.Error{Code: engine.CodeConflict, Message: "a room with this title already exists", Fields: []engine.FieldError{{Field: "title", Code: "taken"}}}
 
+// wasPrivate has the rooms whose privacy has changed, so that making a room public does not take it out of a
+// hold on a person. The server owns the records, because they must outlive their room.
+var wasPrivate = engine.RecordType[bool]{Name: engine.RecordWasPrivate, Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakRoom}}
+
 // ChangeRoom applies a change whose values have been checked.
 func ChangeRoom(e *engine.Engine, b *engine.Batch, user engine.ID, r engine.Room, c engine.RoomChange) error {
 	derived, follows, err := engine.DerivedNames.GetOf(b.Tx, r.ID, "")
@@ -122,6 +127,11 @@ func ChangeRoom(e *engine.Engine, b *engine.Batch, user engine.ID, r engine.Room
 	opens := r.Private && c.Private != nil && !*c.Private // its name becomes a public one
 	if c.Name != nil || opens {
 		if err := nameAvailable(e, b.Tx, user, name, r.ID); err != nil {
+			return err
+		}
+	}
+	if c.Private != nil && *c.Private != r.Private {
+		if err := wasPrivate.SetIn(b, engine.OfServer, r.ID.String(), true); err != nil {
 			return err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var recordTypes = lifecycle.List(addedRooms, archivedByOwner, purposes)
+var recordTypes = lifecycle.List(addedRooms, archivedByOwner, purposes, wasPrivate)
 
 // Feature declares the operations on rooms and their members.
 var Feature = feature.Feature{Records: recordTypes, Operations: []feature.Operation{
