@@ -22,7 +22,10 @@ import (
 
 var erasureHistories = flag.Int("cluster.erasures", 1, "random histories of TestErasureModel")
 
-var holds = engine.RecordType[bool]{Name: engine.RecordHold}
+var (
+	holds       = engine.RecordType[bool]{Name: engine.RecordHold}
+	personHolds = engine.RecordType[bool]{Name: engine.RecordPersonHold}
+)
 
 // modelCluster is some nodes, of which one at a time can be cut off.
 type modelCluster struct {
@@ -233,8 +236,33 @@ func (m *erasureModel) setHold(room engine.ID) {
 	m.sync()
 }
 
-// Users post, reply, edit, delete, react and read while messages expire, rooms are on hold, nodes are cut
-// off, and each erases when it likes. New nodes join by log and by snapshot, from peers that have or have
+// holdPerson puts somebody on hold, who only then enters a private room, and leaves it again.
+func (m *erasureModel) holdPerson(person *engine.Identity, room engine.ID) {
+	ctx := m.t.Context()
+	_, err := pick(m.rng, m.nodes).Update(ctx, func(u *engine.Update) error {
+		return personHolds.Set(u, engine.OfServer, person.User.String()+"/case", true)
+	})
+	check(m.t, err)
+	n := pick(m.rng, m.nodes)
+	_, err = rooms.SetMember(ctx, n.Engine, m.users[0], room, person.User, engine.RoleMember)
+	check(m.t, err)
+	_, err = rooms.Leave(ctx, n.Engine, person, room)
+	check(m.t, err)
+	m.held, m.evidence = room, nil
+	m.sync()
+}
+
+func (m *erasureModel) releasePerson(person *engine.Identity) {
+	_, err := pick(m.rng, m.nodes).Update(m.t.Context(), func(u *engine.Update) error {
+		return personHolds.Remove(u, engine.OfServer, person.User.String()+"/case")
+	})
+	check(m.t, err)
+	m.held, m.evidence = engine.ID{}, nil
+	m.sync()
+}
+
+// Users post, reply, edit, delete, react and read while messages expire, rooms and persons are on hold, nodes
+// are cut off, and each erases when it likes. New nodes join by log and by snapshot, from peers that have or have
 // not erased.
 func TestErasureModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
@@ -256,9 +284,17 @@ func runErasureModel(t *testing.T, rng *rand.Rand) {
 		_, _, err := rooms.Join(t.Context(), first.Engine, m.users[1], room)
 		check(t, err)
 	}
+	den, _, err := rooms.CreateRoom(t.Context(), first.Engine, m.users[0], rooms.NewRoom{Name: "den", Private: true})
+	check(t, err)
+	_, err = rooms.SetMember(t.Context(), first.Engine, m.users[0], den.ID, m.users[1].User, engine.RoleMember)
+	check(t, err)
+	m.rooms = append(m.rooms, den.ID)
+	cyd := first.AddUser("cyd")
+	_, _, err = rooms.Join(t.Context(), first.Engine, cyd, m.rooms[0]) // a hold on cyd does not cover it
+	check(t, err)
 	m.sync()
 	const expiryFrom = 3
-	for phase := range 12 {
+	for phase := range 15 {
 		switch phase {
 		case expiryFrom:
 			_, err := pick(rng, m.nodes).EnableExpiry(t.Context())
@@ -272,8 +308,12 @@ func runErasureModel(t *testing.T, rng *rand.Rand) {
 			}
 		case 8:
 			m.setHold(engine.ID{})
+		case 9:
+			m.holdPerson(cyd, den.ID)
 		case 10:
 			m.add(0)
+		case 13:
+			m.releasePerson(cyd)
 		}
 		m.phase(phase >= expiryFrom)
 		m.sync()

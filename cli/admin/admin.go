@@ -38,7 +38,7 @@ func Command() *cli.Command {
 // topics are the sections of klatch admin --help. The library sorts them by title.
 var topics = map[string]string{
 	"Accounts and access":     "user invite group provider two-factor email self-service permission ban",
-	"Chat and moderation":     "room message pin poll moderation newcomer community emoji link-preview retention",
+	"Chat and moderation":     "room message pin poll moderation newcomer community emoji link-preview holds retention",
 	"Integrations":            "token grant incoming-webhook outgoing-webhook calls",
 	"Monitoring":              "problem overview stats audit",
 	"Store, backup and moves": "check erase compact backup restore export import",

@@ -31,7 +31,7 @@ func eraseCommand() *cli.Command {
 		Name: "erase", Usage: "remove deleted and replaced content from the disks of all nodes now",
 		Description: "Nodes do this by themselves every --erase-every. They continue to serve, and they continue to erase if the command is interrupted. " +
 			"The exit code is 1 if a node has not finished: it is away, runs an older version, or has failed. It erases as soon as it can.\n" +
-			"Rooms on hold are left alone. Backups and exports keep what they have.\n" +
+			"Rooms on hold, and the private and direct rooms of persons on hold, are left alone. Backups and exports keep what they have.\n" +
 			"In the directory of a stopped node the command erases only that store, with the holds that it knows.\n\n" +
 			"Examples:\n   klatch admin erase --data /var/lib/klatch\n   klatch admin erase --status",
 		Flags: []cli.Flag{&cli.BoolFlag{Name: "status", Usage: "only show how far each node is with the last order; the exit code is 1 until all are done"}},
@@ -158,10 +158,13 @@ func writeErasure(w io.Writer, state *erasure.Erasure) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	return writeHeld(w, state.HeldRooms)
+	return writeHeld(w, state.HeldRooms, state.HeldPersons)
 }
 
-func writeHeld(w io.Writer, rooms []erasure.HeldRoom) (err error) {
+func writeHeld(w io.Writer, rooms []erasure.HeldRoom, persons int) (err error) {
+	if persons > 0 {
+		_, err = fmt.Fprintf(w, "persons on hold, whose private and direct rooms are not erased: %d\n", persons)
+	}
 	for _, r := range rooms {
 		_, err = fmt.Fprintf(w, "%s is on hold, and is not erased\n", terminal.Printable(roomText(r.Room, r.Name, r.Deleted)))
 	}
@@ -180,7 +183,8 @@ func roomText(id engine.ID, name string, deleted bool) string {
 // erasedStore is the result for a stopped node.
 type erasedStore struct {
 	storage.Erased
-	HeldRooms []erasure.HeldRoom `json:"held_rooms"`
+	HeldRooms   []erasure.HeldRoom `json:"held_rooms"`
+	HeldPersons int                `json:"held_persons,omitempty"`
 }
 
 func eraseStopped(ctx context.Context, e *adminCommand) error {
@@ -199,6 +203,9 @@ func eraseStopped(ctx context.Context, e *adminCommand) error {
 	if progress.End(); err == nil {
 		result.HeldRooms, err = erasure.HeldRooms(store)
 	}
+	if err == nil {
+		result.HeldPersons, err = erasure.CountHeldPersons(store, &engine.Identity{Operator: true})
+	}
 	if err := errors.Join(err, store.Close()); err != nil {
 		return err
 	}
@@ -207,5 +214,5 @@ func eraseStopped(ctx context.Context, e *adminCommand) error {
 	}
 	fmt.Fprintf(e.App.Writer, "the store is erased: %d events have lost content, %d have left the log\n", result.Blanked, result.Dropped)
 	fmt.Fprintln(e.App.Writer, "attachments and other nodes are not: run the command again while the node runs")
-	return writeHeld(e.App.Writer, result.HeldRooms)
+	return writeHeld(e.App.Writer, result.HeldRooms, result.HeldPersons)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 const whatStays = "These stay in any case: other people's mentions and quotes, open reports (which quote a message for up to 30 days), " +
-	"the audit log without the name, what rooms on hold keep, and earlier backups. --content closes the reports of the messages that it deletes."
+	"the audit log without the name, what holds keep, and earlier backups. --content closes the reports of the messages that it deletes."
 
 func userDeleteCommand() *cli.Command {
 	return newCommand(&cli.Command{

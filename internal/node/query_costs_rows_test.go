@@ -245,7 +245,11 @@ func (w *costWorld) featureRows() (rows []costRow) {
 				body := example(op)
 				if strings.Contains(op.Example, "{newcomer}") {
 					name := strings.ToLower(n.engine.TokenID().String())
-					body = object{"users": []engine.ID{enginetest.AddNewcomer(n.t, n.engine, "new-"+name).ID}}
+					newcomer := enginetest.AddNewcomer(n.t, n.engine, "new-"+name).ID
+					body = object{"users": []engine.ID{newcomer}}
+					if !strings.Contains(op.Example, `"users"`) {
+						body = json.RawMessage(strings.ReplaceAll(op.Example, "{newcomer}", newcomer.String()))
+					}
 				}
 				return costCall{method: op.Method, path: fill.Replace(path), body: body, token: w.token[caller], status: op.Status()}
 			}}

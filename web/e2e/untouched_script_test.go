@@ -19,6 +19,7 @@ var unplayed = map[string]string{
 	"only a form or menu shows it, which reads when it opens": `setDigest changeEmail confirmEmail removeOwnEmail adminSetEmail adminRemoveEmail
 		addOwnInvite revokeOwnInvite adminImportUsers
 		createInvite adminAddInvite adminRevokeInvite adminAddUser adminChangeSelfService adminSetWelcome adminSubscribeToProblems adminHoldRoom adminReleaseRoom
+		adminHoldUser adminReleaseUser
 		adminRevokeIncomingWebhook createOutgoingWebhook changeOutgoingWebhook removeOutgoingWebhook discardFailedWebhookEvents
 		resendFailedWebhookEvents rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook setCommands
 		unbanFromRoom adminUnbanFromRoom adminEnableRetention`,

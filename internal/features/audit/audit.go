@@ -1,7 +1,11 @@
 // Package audit reads the audit log. The engine writes each entry together with its action.
 package audit
 
-import "github.com/klatch-chat/klatch/engine"
+import (
+	"slices"
+
+	"github.com/klatch-chat/klatch/engine"
+)
 
 // List lists entries of the audit log, newest first, after the one with a given ID. next is the ID to
 // continue after; zero at the end.
@@ -14,7 +18,14 @@ func List(e *engine.Engine, who *engine.Identity, after engine.ID, limit int) (e
 		return nil, engine.ID{}, err
 	}
 	if e.Administers(who) == nil {
-		return entries, next, nil
+		return withoutOwnHolds(entries, who), next, nil
 	}
 	return forModerators(entries), next, nil
+}
+
+// withoutOwnHolds keeps an administrator from learning that others have put them on hold.
+func withoutOwnHolds(entries []engine.AuditEntry, who *engine.Identity) []engine.AuditEntry {
+	return slices.DeleteFunc(entries, func(entry engine.AuditEntry) bool {
+		return !who.Operator && entry.User == who.User && entry.By != who.User && slices.Contains(hiddenActions, entry.Action)
+	})
 }

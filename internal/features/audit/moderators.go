@@ -13,7 +13,7 @@ import (
 // built from the fields that are known to be harmless, so a field that is added later stays hidden.
 
 // hiddenActions are left out altogether: a person must not notice a hold.
-var hiddenActions = []string{"hold_room", "release_room"}
+var hiddenActions = []string{"hold_room", "release_room", "hold_user", "release_user"}
 
 // forModerators returns some entries as a moderator of the server sees them.
 func forModerators(entries []engine.AuditEntry) []engine.AuditEntry {

@@ -6,7 +6,8 @@
 // All shared state is records. An order (orders.go) names a point in the log. Each node erases its own
 // store up to that point, then what it keeps in NATS and its files, and reports that in a record of its
 // own (eraser.go). Retention is a record of the server and of each room (policy.go). One node at a time
-// turns it into events that remove messages (expirer.go). A hold (holds.go) exempts a room from both.
+// turns it into events that remove messages (expirer.go). A hold (holds.go) exempts a room from both, and a
+// hold on a person (persons.go) exempts their private and direct rooms.
 //
 // # Guarantees
 //
@@ -20,6 +21,16 @@
 //     have missed a hold.
 //   - An erasure or an expiry that does not finish becomes a problem, whatever the cause (late.go).
 //   - The switch to store format 2 lets no message expire, and gives owners no new right.
+//
+// # Holds on persons
+//
+// A hold on a person is one record for each case. The store derives the rooms from it whenever it is about to
+// erase, expire or give up a file (engine.Reader.OnHold). So posts and joins do nothing for it, no room is
+// entered and deleted too quickly, and a stopped node's directory needs no service.
+//
+//   - Public rooms are not covered: messages expire by room, so one person would stop expiry for everybody.
+//   - v0.7.0 knows only holds of rooms. A hold is refused while a member runs an older release.
+//   - An administrator can neither see nor release the holds on themselves.
 //
 // # The switch to store format 2
 //
@@ -45,7 +56,8 @@
 //
 // A timer on each node instead of orders: nodes would never have erased the same events, and nobody could
 // ask whether a deletion is gone everywhere. A log consumer as the expirer: it has an owner on both sides
-// of a partition. Comparing clocks with peers: a single node has none.
+// of a partition. Comparing clocks with peers: a single node has none. Writing a hold of each room for a
+// person before each erasure: the sweep of files, backups and a node with a full disk would act without them.
 package erasure
 
 import (
@@ -61,7 +73,7 @@ var conflict = []engine.Code{engine.CodeConflict}
 // Feature is the feature. Its commands are in cli/admin, because they make several requests.
 var Feature = feature.Feature{
 	Name: "erasure", Summary: "erasure of deleted content, retention and holds", CatchUp: true, Start: feature.With(startService),
-	Records: lifecycle.List(reports, orders, policies, policyIndex, timelines, Holds, retentionOff),
+	Records: lifecycle.List(reports, orders, policies, policyIndex, timelines, Holds, personHolds, extraRooms, retentionOff),
 	Operations: []feature.Operation{{
 		ID: "adminGetErasure", Access: feature.Admin, Summary: "How far each node has erased deleted content",
 		Method: "GET", Path: "/admin/erasure", Handler: feature.Handle(getErasure),
@@ -93,7 +105,7 @@ var Feature = feature.Feature{
 		ID: "adminHoldRoom", Access: feature.Admin, Summary: "Put a room on hold, also a deleted one: nothing in it expires or is erased",
 		Method: "PUT", Path: "/admin/rooms/{room}/hold", Example: `{"reason":"case 17"}`, Handler: feature.Handle(holdRoom),
 		Command: "room hold", Usage: "keep everything in a room from expiring and from being erased", Samples: []string{`lobby --reason "case 17"`}, Done: "{room} is on hold",
-		Help: "Members do not see the hold, and can still delete and edit: the old text then stays on the disks. Name a deleted room by its id. klatch admin retention show lists the holds.",
+		Help: "Members do not see the hold, and can still delete and edit: the old text then stays on the disks. Name a deleted room by its id. klatch admin holds lists the holds.",
 	}, {
 		ID: "adminReleaseRoom", Access: feature.Admin, Summary: "Lift a room's hold",
 		Method: "DELETE", Path: "/admin/rooms/{room}/hold", Handler: feature.Handle(releaseRoom),
@@ -101,6 +113,24 @@ var Feature = feature.Feature{
 		Help: "Messages that are older than its retention expire at once, and the next erasure removes what was deleted in it.",
 		Confirm: func(in map[string]any) string {
 			return fmt.Sprintf("lift the hold of %s, so that its old and deleted messages are removed", in["room"])
+		},
+	}, {
+		ID: "adminListHolds", Access: feature.Admin, Summary: "The holds on persons and on rooms, except those on the caller",
+		Method: "GET", Path: "/admin/holds", Handler: feature.Handle(listHolds),
+		Command: " holds", Usage: "list the holds on persons and on rooms",
+	}, {
+		ID: "adminHoldUser", Access: feature.Admin, Summary: "Put a person on hold: nothing in their private and direct rooms expires or is erased",
+		Method: "POST", Path: "/admin/holds", Example: `{"person":"{newcomer}","case":"case 17"}`, Errors: conflict, Handler: feature.Handle(holdPerson),
+		Command: "user hold", Usage: "keep a person's private and direct rooms from expiring and from being erased", Samples: []string{`ada --case "case 17"`},
+		Help: "It covers the rooms that they have left and those that they enter later, whatever anybody deletes. The person is not told. " +
+			"Their posts in public rooms are not kept: the command names those rooms, and klatch admin room hold keeps them.",
+	}, {
+		ID: "adminReleaseUser", Access: feature.Admin, Summary: "Lift the hold on a person for one case",
+		Method: "POST", Path: "/admin/holds/release", Example: `{"person":"{newcomer}","case":"case 17"}`, Errors: conflict, Handler: feature.Handle(releasePerson),
+		Command: "user release", Usage: "lift the hold on a person for one case", Samples: []string{`ada --case "case 17" --yes`},
+		Help: "In rooms that no other hold covers, messages that are older than the retention expire at once, and the next erasure removes what was deleted.",
+		Confirm: func(in map[string]any) string {
+			return fmt.Sprintf("lift the hold on %s, so that the old and deleted messages of their rooms are removed", in["person"])
 		},
 	}},
 	Problems: problems,

@@ -29,8 +29,10 @@ func (s *Service) runExpirer(ctx context.Context) {
 	defer unwatch()
 	released, unwatchHolds := Holds.Watch(s.engine)
 	defer unwatchHolds()
+	personReleased, unwatchPersons := personHolds.Watch(s.engine)
+	defer unwatchPersons()
 	var looked time.Time // when lookWhileCutOff last ran
-	for wait := time.Duration(0); awaitWake(ctx, wait, changed, released); {
+	for wait := time.Duration(0); awaitWake(ctx, wait, changed, released, personReleased); {
 		keep, err := int64(0), error(nil)
 		if s.enabled() {
 			keep, err = shortest(s.store)
@@ -152,7 +154,7 @@ func (s *Service) expireRoom(ctx context.Context, room engine.ID) error {
 
 // cutoffOf returns the time before which the messages of an existing or deleted room expire; zero if none does.
 func (s *Service) cutoffOf(room engine.ID) (engine.Time, error) {
-	if hold, err := holdOf(s.store, room); err != nil || hold != nil {
+	if held, err := s.store.OnHold(room); err != nil || held {
 		return 0, err
 	}
 	if r, err := s.store.Room(room); errors.Is(err, engine.ErrNotFound) {

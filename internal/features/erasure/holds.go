@@ -50,10 +50,19 @@ func everExisted(c *feature.Call) error {
 	return err
 }
 
+// oneLine returns the text of a field with single spaces in place of line breaks and control characters.
+func oneLine(field, text string) (string, error) {
+	line := strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
+	if utf8.RuneCountInString(line) > maxReason {
+		return "", feature.Invalid(field, "too_long", fmt.Sprintf("the %s may have at most %d characters", field, maxReason))
+	}
+	return line, nil
+}
+
 func holdRoom(ctx context.Context, c *feature.Call, in NewHold) (none feature.None, err error) {
-	reason := strings.Join(strings.FieldsFunc(in.Reason, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
-	if utf8.RuneCountInString(reason) > maxReason {
-		return none, feature.Invalid("reason", "too_long", fmt.Sprintf("the reason may have at most %d characters", maxReason))
+	reason, err := oneLine("reason", in.Reason)
+	if err != nil {
+		return none, err
 	}
 	if err := everExisted(c); err != nil {
 		return none, err

@@ -208,8 +208,8 @@ func (c change) count(ctx context.Context, s *Service, p plan, r *RetentionResul
 		if err != nil || messages == 0 {
 			return err
 		}
-		hold, err := holdOf(s.store, room)
-		if hold != nil && c.admin { // a count must not reveal the hold to others
+		held, err := knownToBeHeld(s.store, c.Who, room)
+		if held && c.admin { // a count must not reveal the hold to others
 			r.HeldRooms++
 		} else {
 			r.Messages, r.FileBytes, r.Rooms = r.Messages+messages, r.FileBytes+bytes, r.Rooms+1

@@ -34,6 +34,7 @@ type Member struct {
 	ID, Name  string
 	Reachable bool
 	Ready     bool
+	Older     bool   // it runs an older release than this node
 	Refusal   string // why its store refuses writes, so that its report is out of date; may be empty
 }
 
@@ -130,18 +131,19 @@ func (s *Service) Stats() Stats {
 	return Stats{s.expired.Load(), since(p.Finished), max(since(p.Since), since(orderDue))}
 }
 
-// awaitWake waits for one of at most two channels: up to d, or without a limit if d is negative. It reports
+// awaitWake waits for one of at most three channels: up to d, or without a limit if d is negative. It reports
 // whether ctx is still alive.
 func awaitWake(ctx context.Context, d time.Duration, wake ...<-chan struct{}) bool {
 	var timeout <-chan time.Time
 	if d >= 0 {
 		timeout = time.After(d)
 	}
-	wake = append(wake, nil, nil)
+	wake = append(wake, nil, nil, nil)
 	select {
 	case <-timeout:
 	case <-wake[0]:
 	case <-wake[1]:
+	case <-wake[2]:
 	case <-ctx.Done():
 	}
 	return ctx.Err() == nil

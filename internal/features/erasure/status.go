@@ -40,6 +40,8 @@ type Erasure struct {
 	NextAt    engine.Time   `json:"next_at,omitzero"`
 	Nodes     []ErasureNode `json:"nodes"`
 	HeldRooms []HeldRoom    `json:"held_rooms"` // erasure leaves these alone
+	// HeldPersons counts the persons on hold, besides the caller. Erasure leaves their private and direct rooms alone.
+	HeldPersons int `json:"held_persons,omitempty" schema:"minimum=1"`
 }
 
 // ErasureNode is a member of the cluster, or the single node.
@@ -58,7 +60,12 @@ type ErasureNode struct {
 }
 
 func getErasure(_ context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
-	return serviceOf(c.Engine).status()
+	e, err := serviceOf(c.Engine).status()
+	if err != nil {
+		return Erasure{}, err
+	}
+	e.HeldPersons, err = CountHeldPersons(c.Engine.Store(), c.Who)
+	return e, err
 }
 
 func orderErasure(ctx context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
@@ -67,7 +74,7 @@ func orderErasure(ctx context.Context, c *feature.Call, _ feature.None) (Erasure
 	if err := c.Update(ctx, func(u *engine.Update) error { return s.writeOrder(u, members, true) }); err != nil {
 		return Erasure{}, err
 	}
-	return s.status()
+	return getErasure(ctx, c, feature.None{})
 }
 
 func (s *Service) status() (e Erasure, err error) {

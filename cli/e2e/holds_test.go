@@ -1,0 +1,176 @@
+package e2e_test
+
+import (
+	"archive/zip"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/testenv"
+)
+
+// heldWords is what playHeldStory leaves to the hold: texts, a file's name and content, and both people's names.
+var heldWords = strings.Fields("zqwritten zqreceived zqfilename zqfilecontent zqheld zqpartner")
+
+// playHeldStory puts a person on hold. They then write in a new direct room, and both sides delete their
+// accounts with all messages.
+func playHeldStory(t *testing.T, n *groupNode) {
+	t.Helper()
+	register := func(name, invite string) requester {
+		body := `{"username":"` + name + `","password":"correct horse","invite":"` + invite + `"}`
+		return requester{n, requester{node: n}.do("POST", "/register", body)["token"]}
+	}
+	admin := register("ada", n.setupInvite())
+	held := register("zqheld", admin.do("POST", "/admin/invites", `{}`)["code"])
+	partner := register("zqpartner", admin.do("POST", "/admin/invites", `{}`)["code"])
+	held.do("POST", "/rooms/general/messages", `{"body":"zqpublic"}`)
+	said := n.mustKlatch("admin", "user", "hold", "zqheld", "--case", "zqcase")
+	if !strings.Contains(said, "not kept") || !strings.Contains(said, "general") || !strings.Contains(said, "klatch admin room hold") {
+		t.Errorf("the command does not say what it leaves out:\n%s", said)
+	}
+
+	messages := "/rooms/" + held.do("POST", "/rooms/direct", `{"users":["zqpartner"]}`)["id"] + "/messages"
+	held.do("POST", messages, `{"body":"zqwritten","attachments":[{"id":"`+held.upload("zqfilename", "zqfilecontent")+`"}]}`)
+	partner.do("POST", messages, `{"body":"zqreceived"}`)
+	download := filepath.Join(t.TempDir(), "personal.zip")
+	n.mustKlatch("admin", "user", "export", "zqheld", download)
+	wantNotInArchive(t, download, "zqcase", "hold")
+
+	admin.do("PATCH", "/admin/self-service", `{"delete_messages":"everyone"}`)
+	held.do("POST", "/me/deletion", `{"username":"zqheld","delete_messages":true}`)
+	n.mustKlatch("admin", "user", "delete", "zqpartner", "--content", "--yes")
+	await(t, "the deletion of the messages", func() bool {
+		shown := n.mustKlatch("admin", "export")
+		return !strings.Contains(shown, "zqwritten") && !strings.Contains(shown, "zqpublic")
+	})
+}
+
+func wantNotInArchive(t *testing.T, path string, words ...string) {
+	t.Helper()
+	archive, err := zip.OpenReader(path)
+	mustSucceed(t, err)
+	defer archive.Close()
+	for _, file := range archive.File {
+		content, err := fs.ReadFile(archive, file.Name)
+		mustSucceed(t, err)
+		for _, word := range words {
+			if strings.Contains(string(content), word) {
+				t.Errorf("%s has %q", file.Name, word)
+			}
+		}
+	}
+}
+
+// wantHeld checks that an export has all that playHeldStory left to the hold, and not the public post.
+func (n *groupNode) wantHeld() {
+	t := n.t
+	t.Helper()
+	dir := t.TempDir()
+	n.mustKlatch("admin", "export", "--everything", filepath.Join(dir, "chat.jsonl"))
+	saved, err := filepath.Glob(filepath.Join(dir, "chat.files", "*"))
+	mustSucceed(t, err)
+	var all strings.Builder
+	for _, path := range append(saved, filepath.Join(dir, "chat.jsonl")) {
+		content, err := os.ReadFile(path)
+		mustSucceed(t, err)
+		all.Write(content)
+	}
+	for _, word := range heldWords {
+		if !strings.Contains(all.String(), word) {
+			t.Errorf("the export of %s lacks %s", n.addr, word)
+		}
+	}
+	if strings.Contains(all.String(), "zqpublic") {
+		t.Errorf("%s has not erased the public post", n.addr)
+	}
+}
+
+// releaseAndErase checks that nothing remains of playHeldStory after the release.
+func releaseAndErase(nodes ...*groupNode) {
+	n := nodes[0]
+	n.t.Helper()
+	if list := n.mustKlatch("admin", "holds"); !strings.Contains(list, "zqheld (deleted)") {
+		n.t.Errorf("the list of holds is:\n%s", list)
+	}
+	n.mustKlatch("admin", "user", "release", "zqheld", "--yes")
+	n.mustKlatch("admin", "erase")
+	for _, n := range nodes {
+		n.wantOnDisk(false, heldWords...)
+		n.mustKlatch("admin", "check")
+	}
+}
+
+func TestHoldOutlastsDeletionRetentionAndRestore(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t, "runs two nodes and many commands")
+	n := newGroup(t, buildKlatch(t), 1).nodes[0]
+	playHeldStory(t, n)
+	n.stop()
+	if said := n.mustKlatch("admin", "erase"); !strings.Contains(said, "persons on hold") {
+		t.Errorf("the erasure of a stopped node says:\n%s", said)
+	}
+	n.wantHeld()
+	n.start()
+	n.mustKlatch("admin", "retention", "set", "1s", "--yes")
+	await(t, "the expiry of the public room", func() bool {
+		return !strings.Contains(n.mustKlatch("admin", "message", "list", "--room", "general", "--json"), `"id"`)
+	})
+	n.mustKlatch("admin", "erase")
+	n.wantHeld()
+
+	backup := filepath.Join(t.TempDir(), "backup")
+	n.mustKlatch("admin", "backup", backup)
+	destroy(t, n)
+	n.mustKlatch("admin", "restore", backup)
+	n.start()
+	n.mustKlatch("admin", "erase")
+	n.wantHeld()
+	releaseAndErase(n)
+}
+
+func TestHoldOutlastsEveryNode(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t, "replaces the nodes of a cluster")
+	g := newGroup(t, buildKlatch(t), 2)
+	playHeldStory(t, g.nodes[0])
+	g.nodes[0].mustKlatch("admin", "erase")
+	for range 2 {
+		old := g.nodes[0]
+		g.add().start()
+		awaitLinks(g)
+		await(t, "the old node leaving", func() bool { _, _, err := old.klatch("cluster", "leave"); return err == nil })
+		destroy(t, old)
+		g.nodes = g.nodes[1:]
+		for _, n := range g.nodes {
+			await(t, "the end of the membership", func() bool { return len(n.members()) == len(g.nodes) })
+		}
+		g.nodes[0].mustKlatch("admin", "erase")
+	}
+	for _, n := range g.nodes {
+		n.wantHeld()
+	}
+	releaseAndErase(g.nodes...)
+}
+
+// The last release may lack holds on persons. Right after a release there is no difference, and so no refusal.
+func TestHoldBesideTheLastRelease(t *testing.T) {
+	t.Parallel()
+	g := newGroup(t, oldBinary(t), 2)
+	n := g.nodes[0]
+	n.mustKlatch("admin", "user", "add", "robot", "--bot")
+	for _, upgraded := range g.nodes {
+		upgraded.stop()
+		upgraded.binary = buildKlatch(t)
+		upgraded.start()
+		awaitLinks(g)
+		older := slices.ContainsFunc(n.members(), func(m cluster.Member) bool { return m.Older })
+		_, stderr, err := n.klatch("admin", "user", "hold", "robot", "--case", "17")
+		if (err != nil) != older || strings.Contains(stderr, "is not on hold") != older {
+			t.Errorf("with an older member (%v): %v: %s", older, err, stderr)
+		}
+	}
+}

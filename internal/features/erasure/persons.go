@@ -1,0 +1,466 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
+)
+
+const (
+	maxPersonHolds = 1000
+	maxNotKept     = 100 // rooms that a response names
+)
+
+var (
+	// personHolds has a record for each person and case, so that changes on different nodes merge. The key has
+	// a hash of the case, because a key is never erased.
+	personHolds = engine.RecordType[personHold]{
+		Name: engine.RecordPersonHold, Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakUser, lifecycle.Other},
+		Refs: lifecycle.Refs{"by": lifecycle.WeakUser}, Limit: maxPersonHolds,
+	}
+	// extraRooms has the private rooms in which a held person has written without ever being a member, as
+	// after an import. The key is the room, and then the key of the hold.
+	extraRooms = engine.RecordType[bool]{
+		Name: engine.RecordHoldExtra, Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.WeakRoom, lifecycle.WeakUser, lifecycle.Other},
+	}
+)
+
+type personHold struct {
+	Case     string      `json:"case"`
+	Username string      `json:"username"` // when the hold was placed
+	By       engine.ID   `json:"by,omitzero"`
+	At       engine.Time `json:"at"`
+}
+
+// PersonHold keeps the private and direct rooms of a person from expiring and from being erased, for one case.
+type PersonHold struct {
+	User     engine.ID   `json:"user"`
+	Username string      `json:"username"` // of a deleted account, its last one
+	Deleted  bool        `json:"deleted,omitempty"`
+	Case     string      `json:"case"`
+	By       engine.ID   `json:"by,omitzero"` // absent: the operator
+	At       engine.Time `json:"at"`
+
+	key       string
+	firstName string
+}
+
+// isNamed reports whether a reference is the person's username, now or when the hold was placed.
+func (h PersonHold) isNamed(ref string) bool {
+	return nameIn(ref) == h.Username || nameIn(ref) == h.firstName
+}
+
+func holdKey(user engine.ID, caseText string) string {
+	return user.String() + "/" + engine.DerivedID("case", strings.ToLower(caseText)).String()
+}
+
+// personHoldsFor lists the holds on persons, in order of account, without those on the caller.
+func personHoldsFor(from engine.Store, who *engine.Identity) ([]PersonHold, error) {
+	records, err := personHolds.List(from, server)
+	if err != nil {
+		return nil, err
+	}
+	list := []PersonHold{}
+	for _, r := range records {
+		first, _, _ := strings.Cut(r.Key, "/")
+		user, err := engine.ParseID(first)
+		if err != nil || user == who.User { // an import may contain anything
+			continue
+		}
+		u, deleted, err := withLastNames(from, user)
+		if engine.IgnoreNotFound(err) != nil { // its creation may be on its way
+			return nil, err
+		}
+		list = append(list, PersonHold{
+			User: user, Username: cmp.Or(u.Username, r.Value.Username), Deleted: deleted, Case: r.Value.Case, By: r.Value.By, At: r.Value.At,
+			key: r.Key, firstName: r.Value.Username,
+		})
+	}
+	return list, nil
+}
+
+// CountHeldPersons returns how many persons are on hold, besides the caller.
+func CountHeldPersons(from engine.Store, who *engine.Identity) (int, error) {
+	holds, err := personHoldsFor(from, who)
+	if err != nil {
+		return 0, err
+	}
+	return len(slices.CompactFunc(holds, func(a, b PersonHold) bool { return a.User == b.User })), nil
+}
+
+// knownToBeHeld is Reader.OnHold as far as an administrator may know: one who is held learns only of the room's own hold.
+func knownToBeHeld(from engine.Store, who *engine.Identity, room engine.ID) (bool, error) {
+	prefix := who.User.String() + "/"
+	next, err := from.RecordsAfter(engine.ID{}, personHolds.Name, prefix, 1)
+	if err != nil {
+		return false, err
+	}
+	if len(next) == 0 || !strings.HasPrefix(next[0].Key, prefix) {
+		return from.OnHold(room)
+	}
+	hold, err := holdOf(from, room)
+	return hold != nil, err
+}
+
+// HoldList has all holds.
+type HoldList struct {
+	Persons []PersonHold `json:"persons"` // one for each person and case, without those on the caller
+	Rooms   []HeldRoom   `json:"rooms"`   // with a hold of their own
+	// Warning says why a node may erase what the holds on persons cover.
+	Warning string `json:"warning,omitempty"`
+}
+
+func listHolds(_ context.Context, c *feature.Call, _ feature.None) (HoldList, error) {
+	persons, err := personHoldsFor(c.Engine.Store(), c.Who)
+	if err != nil {
+		return HoldList{}, err
+	}
+	rooms, err := HeldRooms(c.Engine.Store())
+	if err != nil {
+		return HoldList{}, err
+	}
+	list := HoldList{Persons: persons, Rooms: rooms}
+	if len(persons) > 0 {
+		list.Warning = olderMembers(serviceOf(c.Engine).members())
+	}
+	return list, nil
+}
+
+// olderMembers describes the members that may not know holds on persons; "" if there is none.
+func olderMembers(members []Member) string {
+	older := namesOf(members, func(m Member) bool { return m.Older })
+	if older == "" {
+		return ""
+	}
+	return "these members run an older release, and may erase what a hold on a person covers: " + older +
+		". Upgrade them. Until then, put the person's rooms on hold with klatch admin room hold"
+}
+
+// absentMembers describes the members that a new hold may reach too late; "" if there is none.
+func absentMembers(members []Member) string {
+	absent := namesOf(members, func(m Member) bool { return !m.Reachable })
+	if absent == "" {
+		return ""
+	}
+	return "these members are not reachable, and keep nothing for this hold until they learn of it: " + absent +
+		". If one runs an older release, upgrade it before it returns"
+}
+
+func namesOf(members []Member, wanted func(Member) bool) string {
+	var names []string
+	for _, m := range members {
+		if wanted(m) {
+			names = append(names, cmp.Or(m.Name, m.ID))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// NewPersonHold puts a person on hold. Repeating it is harmless.
+type NewPersonHold struct {
+	// Person is an id or a username, also of a deleted account that no erasure has reached.
+	Person string `json:"person" arg:"USER"`
+	// Case tells the holds on one person apart, regardless of capitals. The audit log keeps it.
+	Case string `json:"case" schema:"maxLength=200" audit:"keep" flag:"case" usage:"the TEXT that names the case, for other administrators (required)"`
+}
+
+// PlacedHold says what a hold on a person covers.
+type PlacedHold struct {
+	Hold PersonHold `json:"hold"`
+	// KeptRooms counts the person's rooms that are on hold now. Those that they enter later follow.
+	KeptRooms int `json:"kept_rooms" schema:"minimum=0"`
+	// NotKept has the public rooms that the person is or was in, or has written in, and that are not on hold.
+	NotKept     []UnheldRoom `json:"not_kept" schema:"maxItems=100"`
+	MoreNotKept int          `json:"more_not_kept,omitempty" schema:"minimum=1"` // how many NotKept omits
+	// Warning says why a node may learn of the hold too late.
+	Warning string `json:"warning,omitempty"`
+}
+
+// UnheldRoom is a public room that a hold on a person does not cover.
+type UnheldRoom struct {
+	Room    engine.ID `json:"room"`
+	Name    string    `json:"name"` // empty for a deleted room
+	Deleted bool      `json:"deleted,omitempty"`
+}
+
+// errOwnHold is the same whether or not the caller is on hold.
+var errOwnHold = &engine.Error{
+	Code: engine.CodeForbidden, Message: "you cannot place or release a hold on yourself: ask another administrator, or the server's operator",
+}
+
+var errNoPerson = feature.Invalid("person", "required", "the person is missing: an id or a username")
+
+func holdPerson(ctx context.Context, c *feature.Call, in NewPersonHold) (PlacedHold, error) {
+	caseText, err := oneLine("case", in.Case)
+	if err != nil {
+		return PlacedHold{}, err
+	}
+	if caseText == "" {
+		return PlacedHold{}, feature.Invalid("case", "required", "the case is missing: a text that names it, such as its number")
+	}
+	person, err := personToHold(ctx, c, in.Person)
+	if err != nil {
+		return PlacedHold{}, err
+	}
+	members := serviceOf(c.Engine).members()
+	if older := olderMembers(members); older != "" {
+		return PlacedHold{}, &engine.Error{Code: engine.CodeConflict, Message: "the person is not on hold: " + older}
+	}
+	rooms, err := roomsOfPerson(ctx, c.Engine, person.ID)
+	if err != nil {
+		return PlacedHold{}, err
+	}
+	key := holdKey(person.ID, caseText)
+	auditPerson(c, person.ID, caseText)
+	hold := personHold{Case: caseText, Username: person.Username, By: c.Who.User}
+	err = c.Update(ctx, func(u *engine.Update) error {
+		hold, err = writeHold(u, key, hold, rooms)
+		return err
+	})
+	if err != nil {
+		return PlacedHold{}, err
+	}
+	standing, err := c.Engine.Store().Standing(person.ID)
+	if err != nil {
+		return PlacedHold{}, err
+	}
+	placed := PlacedHold{
+		Hold:    PersonHold{User: person.ID, Username: person.Username, Deleted: standing.Deleted, Case: hold.Case, By: hold.By, At: hold.At},
+		NotKept: []UnheldRoom{}, Warning: absentMembers(members),
+	}
+	if err := placed.addRooms(c, rooms); err != nil {
+		return PlacedHold{}, err
+	}
+	return placed, nil
+}
+
+func personToHold(ctx context.Context, c *feature.Call, ref string) (engine.User, error) {
+	if ref == "" {
+		return engine.User{}, errNoPerson
+	}
+	c.Engine.CatchUp(ctx) // another node may have a new account, or a hold that keeps a name
+	person, err := FindPerson(c.Engine, c.Who, ref)
+	if errors.Is(err, engine.ErrNotFound) {
+		person, err = findDeleted(c.Engine.Store(), ref)
+	}
+	if errors.Is(err, engine.ErrNotFound) {
+		return engine.User{}, feature.Invalid("person", "unknown", fmt.Sprintf("there is no user %.100q: name an erased account by its id", ref))
+	}
+	if err != nil {
+		return engine.User{}, err
+	}
+	if person.ID == c.Who.User {
+		return engine.User{}, errOwnHold
+	}
+	return person, nil
+}
+
+// auditPerson names the account in the audit log by its ID, which also hides the entry from that account.
+func auditPerson(c *feature.Call, person engine.ID, caseText string) {
+	if c.Audit == nil {
+		return
+	}
+	c.Audit(struct {
+		User engine.ID `json:"user"`
+		Case string    `json:"case" audit:"keep"`
+	}{person, caseText})
+}
+
+// writeHold stores a hold unless it exists, and returns the one that is stored.
+func writeHold(u *engine.Update, key string, hold personHold, rooms []personRoom) (personHold, error) {
+	for _, r := range rooms {
+		if !r.isExtra {
+			continue
+		}
+		if err := extraRooms.Set(u, server, r.id.String()+"/"+key, true); err != nil {
+			return personHold{}, err
+		}
+	}
+	stored, found, err := personHolds.Get(u, server, key)
+	if err != nil {
+		return personHold{}, err
+	}
+	hold.At = u.Now()
+	if found {
+		hold = stored // it is written again, to win against a release that has not arrived
+	}
+	return hold, personHolds.Set(u, server, key, hold)
+}
+
+func (p *PlacedHold) addRooms(c *feature.Call, rooms []personRoom) error {
+	from := c.Engine.Store()
+	for _, r := range rooms {
+		held, err := from.OnHold(r.id)
+		if err != nil {
+			return err
+		}
+		switch {
+		case held:
+			p.KeptRooms++
+		case len(p.NotKept) == maxNotKept:
+			p.MoreNotKept++
+		default:
+			room, err := from.Room(r.id)
+			if engine.IgnoreNotFound(err) != nil {
+				return err
+			}
+			p.NotKept = append(p.NotKept, UnheldRoom{Room: r.id, Name: room.Name, Deleted: err != nil})
+		}
+	}
+	return nil
+}
+
+// personRoom is a room that a person is or was in, or has written in.
+type personRoom struct {
+	id      engine.ID
+	isExtra bool // see extraRooms
+}
+
+// roomsOfPerson lists those in which they have messages first.
+func roomsOfPerson(ctx context.Context, e *engine.Engine, person engine.ID) ([]personRoom, error) {
+	entered, err := e.Store().RoomsEverOf(person)
+	if err != nil {
+		return nil, err
+	}
+	written, err := roomsWrittenIn(ctx, e, person)
+	if err != nil {
+		return nil, err
+	}
+	var rooms []personRoom
+	for _, id := range written {
+		state, err := e.Store().RoomState(id)
+		if err != nil {
+			return nil, err
+		}
+		rooms = append(rooms, personRoom{id: id, isExtra: (state.Private || state.Direct) && !containsID(entered, id)})
+	}
+	for _, id := range entered {
+		if !containsID(written, id) {
+			rooms = append(rooms, personRoom{id: id})
+		}
+	}
+	return rooms, nil
+}
+
+func containsID(sorted []engine.ID, id engine.ID) bool {
+	_, found := slices.BinarySearchFunc(sorted, id, engine.ID.Compare)
+	return found
+}
+
+// roomsWrittenIn lists the rooms that have a message of a person, in order of ID. It reads one message of each.
+func roomsWrittenIn(ctx context.Context, e *engine.Engine, person engine.ID) ([]engine.ID, error) {
+	var rooms []engine.ID
+	query := engine.AuthorQuery{User: person, Limit: 1}
+	for {
+		page, err := e.Store().MessagesBy(ctx, query)
+		if err != nil {
+			return nil, err
+		}
+		switch {
+		case len(page.Items) > 0:
+			room := page.Items[0].Room
+			rooms = append(rooms, room)
+			query.After = engine.MessageRef{Room: room, Message: engine.MakeID(e.Newest()+1, 0)}
+			if len(rooms) > 1 && rooms[len(rooms)-2] == room { // they have just posted there again
+				rooms = rooms[:len(rooms)-1]
+			}
+		case page.Next != nil:
+			query.After = *page.Next
+		default:
+			return rooms, nil
+		}
+	}
+}
+
+// PersonRelease lifts one hold on a person.
+type PersonRelease struct {
+	// Person is an id or a username. A name stands for the account on hold that has or had it.
+	Person string `json:"person" arg:"USER"`
+	// Case may be omitted if the person has only one hold.
+	Case string `json:"case,omitempty" schema:"maxLength=200" audit:"keep" flag:"case" usage:"the TEXT of the case; required if the person has several holds"`
+}
+
+// ReleasedHold is the result of a release.
+type ReleasedHold struct {
+	Released  bool         `json:"released"`  // false: there is no such hold
+	Remaining []PersonHold `json:"remaining"` // the person's other holds
+}
+
+func releasePerson(ctx context.Context, c *feature.Call, in PersonRelease) (ReleasedHold, error) {
+	caseText, err := oneLine("case", in.Case)
+	if err != nil {
+		return ReleasedHold{}, err
+	}
+	c.Engine.CatchUp(ctx) // another node may have placed this hold, or a second one
+	holds, err := holdsToRelease(c, in.Person)
+	if err != nil {
+		return ReleasedHold{}, err
+	}
+	if caseText == "" && len(holds) > 1 {
+		return ReleasedHold{}, feature.Invalid("case", "required", "the person has several holds, so name the case: klatch admin holds lists them")
+	}
+	at := slices.IndexFunc(holds, func(h PersonHold) bool { return caseText == "" || h.key == holdKey(h.User, caseText) })
+	if at < 0 {
+		return ReleasedHold{Remaining: holds}, unchanged(ctx, c)
+	}
+	auditPerson(c, holds[at].User, holds[at].Case)
+	if err := c.Update(ctx, func(u *engine.Update) error { return removeHold(u, holds[at].key) }); err != nil {
+		return ReleasedHold{}, err
+	}
+	return ReleasedHold{Released: true, Remaining: slices.Delete(holds, at, at+1)}, nil
+}
+
+// holdsToRelease returns the holds on the person that a reference names.
+func holdsToRelease(c *feature.Call, ref string) ([]PersonHold, error) {
+	if ref == "" {
+		return nil, errNoPerson
+	}
+	holds, err := personHoldsFor(c.Engine.Store(), c.Who)
+	if err != nil {
+		return nil, err
+	}
+	named, err := c.Engine.UserID(strings.TrimPrefix(ref, "@"))
+	if engine.IgnoreNotFound(err) != nil {
+		return nil, err
+	}
+	var candidates []engine.ID
+	for _, h := range holds {
+		if h.User == named || h.isNamed(ref) {
+			candidates = append(candidates, h.User)
+		}
+	}
+	if len(candidates) == 0 {
+		if !named.IsZero() && named == c.Who.User {
+			return nil, errOwnHold
+		}
+		return []PersonHold{}, nil
+	}
+	person, err := onlyOne(c.Engine.Store(), candidates)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(holds, func(h PersonHold) bool { return h.User != person }), nil
+}
+
+func removeHold(u *engine.Update, key string) error {
+	extra, err := extraRooms.List(u, server)
+	if err != nil {
+		return err
+	}
+	for _, r := range extra {
+		if !strings.HasSuffix(r.Key, "/"+key) {
+			continue
+		}
+		if err := extraRooms.Remove(u, server, r.Key); err != nil {
+			return err
+		}
+	}
+	return personHolds.Remove(u, server, key)
+}
