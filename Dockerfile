@@ -9,11 +9,13 @@ RUN go mod download
 COPY . .
 ARG VERSION=
 RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/klatch-chat/klatch/internal/lib/version.linked=$VERSION" -o /klatch ./cli/klatch
+RUN cli/packaging/notices.sh >/NOTICES
 RUN install -d -m 0700 /data
 
 FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build /klatch /klatch
+COPY --from=build /src/LICENSE /NOTICES /usr/share/doc/klatch/
 COPY --from=build --chown=65532:65532 /data /var/lib/klatch
 USER 65532:65532
 # It listens on $PORT, or else on 8080, unless --addr or KLATCH_ADDR is set.

@@ -2,9 +2,9 @@
 // node build.mjs --verify   tells whether dist is what a build makes now
 // node build.mjs --words FILE DIR   builds the page with other words, for tests
 import { createHash } from "node:crypto";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, join, relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { minify } from "terser";
 import { build, defaultClientConditions, runnerImport } from "vite";
@@ -17,6 +17,7 @@ process.env.NODE_ENV ??= "production"; // or runnerImport would choose developme
 const { classicFirstScript } = (await runnerImport(resolve("classic.ts"))).module; // Node.js 20 cannot import TypeScript
 const { chunkGroups, inlineHelpers, listChunks } = (await runnerImport(resolve("chunks.ts"))).module;
 const { finishWidget } = (await runnerImport(resolve("widget-bundle.ts"))).module;
+const { allNotices, nameNotices, noticesFile } = (await runnerImport(resolve("licenses.ts"))).module;
 
 /**
  * Returns a function that gives chunks names that survive edits. Four digits tell chunks of one name apart, and embed.go
@@ -70,17 +71,6 @@ const smallFirstScreen = {
   },
 };
 
-/** The licences of parse5 and of its dependency ask for their notices in every copy. The minifier drops comments. */
-const parserNotices = {
-  name: "parser-notices",
-  async generateBundle(_, bundle) {
-    for (const chunk of Object.values(bundle)) {
-      const folders = new Set(chunk.moduleIds?.flatMap((id) => /^.*\/node_modules\/(?:parse5|entities)\//.exec(id)?.[0] ?? []));
-      for (const folder of [...folders].sort()) chunk.code += `\n/*! ${basename(folder)}\n${await readFile(join(folder, "LICENSE"), "utf8")}*/\n`;
-    }
-  },
-};
-
 /** Puts another catalogue in the place of the English one. */
 const withWords = (file) => ({
   name: "with-words",
@@ -116,7 +106,7 @@ async function bundle(dir, widget, plugins) {
     configFile: false,
     logLevel: "warn",
     define: { "import.meta.env.WIDGET": widget },
-    plugins: [plainTags, plainImports, shortJsx, parserNotices, emojiData, inlineHelpers, listChunks, smallFirstScreen, ...plugins],
+    plugins: [plainTags, plainImports, shortJsx, emojiData, inlineHelpers, listChunks, smallFirstScreen, ...plugins, nameNotices],
     resolve: { conditions: ["klatch-source", ...defaultClientConditions] }, // @klatch/client needs no build of its own
     oxc: { jsx: { runtime: "classic", pragma: "_h", pragmaFrag: "_Fragment" } },
     build: {
@@ -151,6 +141,7 @@ async function buildPage(dir, plugins = []) {
   await buildWorker(dir);
   if (plugins.length > 0) return; // a test's page needs no widget
   await bundle(dir, true, [widgetPlugin, finishWidget]); // after the worker, which caches the files that it finds
+  await writeFile(join(dir, noticesFile), allNotices());
 }
 
 /** The service worker has no hash in its name, and knows the files of its build: it is made last. */

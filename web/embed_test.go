@@ -59,3 +59,30 @@ func TestScriptsHaveThePlaceholder(t *testing.T) {
 		}
 	}
 }
+
+// The licences of the bundled packages ask for their notices in every copy.
+func TestScriptsNameTheirLicences(t *testing.T) {
+	notices, err := fs.ReadFile(Assets(), "licenses.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The last one is inside livekit-client.
+	for _, name := range []string{"preact", "highlight.js", "parse5", "emojibase-data", "cldr-annotations-full", "webrtc-adapter"} {
+		if !strings.Contains(string(notices), "\n==== "+name+" ") {
+			t.Errorf("licenses.txt lacks %s", name)
+		}
+	}
+	for _, pattern := range []string{"app-*.js", "widget-app-*.js", "livekit-client-*.js"} {
+		names, err := fs.Glob(Assets(), pattern)
+		if err != nil || len(names) != 1 {
+			t.Fatalf("%s: %q, %v", pattern, names, err)
+		}
+		script, err := fs.ReadFile(Assets(), names[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasSuffix(string(script), "./licenses.txt */") {
+			t.Errorf("%s does not name licenses.txt", names[0])
+		}
+	}
+}

@@ -50,6 +50,12 @@ func TestRelease(t *testing.T) {
 	version := strings.TrimPrefix(strings.Fields(run("", program, "version"))[1], "v")
 	find(*releaseDir, "klatch-client-"+version+".tgz") // the workflow publishes this name
 
+	for _, notices := range []string{find(unpacked, "*/NOTICES"), find(installed, "usr/share/doc/klatch/NOTICES")} {
+		for _, work := range []string{"Go:", "github.com/cockroachdb/pebble/v2:", "preact "} {
+			run("", "grep", "--quiet", "--fixed-strings", "==== "+work, notices)
+		}
+	}
+
 	find(installed, "usr/lib/systemd/system/klatch-livekit.service")
 	unit, err := os.ReadFile(filepath.Join(installed, "usr/lib/systemd/system/klatch.service"))
 	if err != nil {

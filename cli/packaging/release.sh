@@ -23,24 +23,7 @@ mkdir -p bin/release
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# notices prints the licences of everything in the program: Go, modules, and the page's packages.
-notices() {
-	[ -d web/node_modules ] || npm --prefix web ci --ignore-scripts --no-audit --no-fund >/dev/null
-	{
-		echo "Go $(go env GOROOT)"
-		go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./cli/klatch
-		npm --prefix web ls --omit=dev --all --parseable | sed -n 's|.*/node_modules/\(.*\)|\1 &|p'
-		echo "emojibase-data $PWD/web/node_modules/emojibase-data"
-		echo "cldr-annotations $PWD/web/src/features/emoji/names"
-	} | sort -u | while read -r name dir; do
-		find "$dir" -maxdepth 1 -iregex '.*/\(licen[cs]e\|copying\|notice\)[^/]*' -type f | sort | while read -r file; do
-			printf '==== %s: %s\n\n' "$name" "${file##*/}"
-			cat "$file"
-			echo
-		done
-	done
-}
-notices >"$work/NOTICES"
+cli/packaging/notices.sh >"$work/NOTICES"
 
 for target in ${PLATFORMS:-linux/amd64 linux/arm64 darwin/amd64 darwin/arm64}; do
 	os=${target%/*} arch=${target#*/}
@@ -70,6 +53,7 @@ for ARCH in amd64 arm64; do
 	done
 done
 
+[ -d web/node_modules ] || npm --prefix web ci --ignore-scripts --no-audit --no-fund >/dev/null
 node web/client/pack.mjs bin/release "${version#v}" >/dev/null
 
 # The notes are the first section of the changelog.

@@ -37,6 +37,7 @@ func TestAssets(t *testing.T) {
 	named["widget.js"] = true // other sites name it
 	nameParts(t, named)
 	named["sw.js"] = true // the page registers it by this name
+	named["licenses.txt"] = true
 	if regexp.MustCompile(`<style|style=|<script[^>]*>[^<]`).Match(index) {
 		t.Error("index.html has inline script or style, which the policy refuses")
 	}
