@@ -11,7 +11,7 @@ import (
 // An import turns shortcodes into reactions with this table.
 func TestShortcodesAreReactions(t *testing.T) {
 	t.Parallel()
-	table, err := os.ReadFile("../internal/text/markup/emoji.txt")
+	table, err := os.ReadFile("../internal/text/shortcodes/emoji.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,54 +6,56 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
-	"github.com/klatch-chat/klatch/internal/text/markup"
+	"github.com/klatch-chat/klatch/internal/text/markdown"
 )
 
 const maxLink = 1000 // bytes
 
-var (
-	// codeOrLink matches code and <angle brackets> too, so that the links in them are passed over.
-	codeOrLink = regexp.MustCompile("(?s)```.*?```|``.*?``|`[^`\n]*`|" + `<(?:https?://|www\.)[^<>\n]+>|\b(?:https?://|www\.)[^\s\p{Z}\p{Cc}<>"\x60“”„«»「」（），。、；！？،؟]+`)
-	// ownFragment matches the links of klatch's page: messages, invitations and new passwords.
-	ownFragment = regexp.MustCompile(`^(/room/|/register\?|invite=|password=)`)
-)
+// ownFragment matches the links of klatch's page: messages, invitations and new passwords.
+var ownFragment = regexp.MustCompile(`^(/room/|/register\?|invite=|password=)`)
 
 // mayHaveLink is all the work for most messages.
 func mayHaveLink(body string) bool { return engine.MayHaveLink(body) }
 
 // firstLink returns the link of a body that gets a preview, or "".
 func firstLink(body string) string {
-	for _, link := range codeOrLink.FindAllString(markup.HideSpoilers(body), 100) {
-		if link[0] == '`' || link[0] == '<' || strings.Contains(link, markup.SpoilerMask) {
-			continue
+	link := ""
+	markdown.EachText(markdown.Parse(body), func(nodes []markdown.Inline) {
+		if link == "" {
+			link = firstLinkIn(nodes)
 		}
-		if _, target, labelled := strings.Cut(link, "]("); labelled { // the label looks like a link too
-			link = target
+	})
+	return link
+}
+
+// firstLinkIn passes over links in spoilers and in <angle brackets>.
+func firstLinkIn(nodes []markdown.Inline) string {
+	for i, n := range nodes {
+		link := ""
+		switch n.Kind {
+		case markdown.Strong, markdown.Emphasis, markdown.Strike:
+			link = firstLinkIn(n.Children)
+		case markdown.Link:
+			// The brackets of <www.example.org> are text.
+			if !n.Angled && (i == 0 || !strings.HasSuffix(nodes[i-1].Text, "<")) {
+				link = previewAddress(n.Text)
+			}
 		}
-		if link = withoutSentence(link); strings.HasPrefix(link, "www.") {
-			link = "https://" + link
-		}
-		if u, err := outbound.ParseURL(link); err == nil && len(link) <= maxLink && u.User == nil && !ownFragment.MatchString(u.Fragment) {
+		if link != "" {
 			return link
 		}
 	}
 	return ""
 }
 
-// withoutSentence cuts a link at a bracket that it did not open, and removes punctuation from its end.
-func withoutSentence(link string) string {
-	depth := 0
-	end := strings.IndexFunc(link, func(r rune) bool {
-		switch r {
-		case '(', '[':
-			depth++
-		case ')', ']':
-			depth--
-		}
-		return depth < 0
-	})
-	if end >= 0 {
-		link = link[:end]
+// previewAddress returns the URL to fetch for a link as it was typed, or "" if it gets no preview.
+func previewAddress(link string) string {
+	if strings.HasPrefix(link, "www.") {
+		link = "https://" + link
 	}
-	return strings.TrimRight(link, ".,:;!?'*_~…’")
+	u, err := outbound.ParseURL(link)
+	if err != nil || len(link) > maxLink || u.User != nil || ownFragment.MatchString(u.Fragment) {
+		return ""
+	}
+	return link
 }

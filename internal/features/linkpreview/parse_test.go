@@ -18,6 +18,9 @@ func TestFirstLink(t *testing.T) {
 		"https://a.invalid/#/room/R/M https://b.invalid/#part": "https://b.invalid/#part",
 		"<https://a.invalid> [b](<https://b.invalid>)":         "",
 		"||see https://a.invalid|| https://b.invalid":          "https://b.invalid",
+		"<www.a.invalid> ||b|| *www.c.invalid* ||d||":          "https://www.c.invalid",
+		"```\nhttps://a.invalid":                               "",
+		"> - [a](mailto:a@b.invalid) https://c.invalid":        "https://c.invalid",
 		"https://a.invalid/#invite=secret":                     "",
 		"見てhttps://a.invalid/茶。どう":                             "https://a.invalid/茶",
 	} {
@@ -31,7 +34,8 @@ func FuzzFirstLink(f *testing.F) {
 	f.Add("`a` [b](http://a.invalid/(c)), www.d.invalid")
 	f.Fuzz(func(t *testing.T, body string) {
 		link := firstLink(body)
-		if len(link) > maxLink || !strings.Contains(body, strings.TrimPrefix(link, "https://")) || link != "" && !mayHaveLink(body) {
+		typed, _, _ := strings.Cut(strings.TrimPrefix(link, "https://"), "|") // in a table, a bar has a backslash
+		if len(link) > maxLink || !strings.Contains(body, typed) || link != "" && !mayHaveLink(body) {
 			t.Errorf("%q has the link %q", body, link)
 		}
 	})

@@ -54,6 +54,9 @@ func afterPictograph(r []rune) []rune {
 	return r
 }
 
+// IsPictograph reports whether a character has the property Extended_Pictographic.
+func IsPictograph(r rune) bool { return unicode.Is(pictographs, r) }
+
 // pictographs have the property Extended_Pictographic in Unicode 17.0 (emoji-data.txt).
 var pictographs = &unicode.RangeTable{
 	R16: []unicode.Range16{

@@ -2,9 +2,10 @@ package markup
 
 import (
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
-	"github.com/klatch-chat/klatch/internal/text/mentions"
+	md "github.com/klatch-chat/klatch/internal/text/markdown"
 )
 
 // Summary returns the body of a message as one line of plain text, for a push or a mail. It has the labels
@@ -13,7 +14,7 @@ import (
 // The page's twin is oneLine in web/src/markdown/markdown.ts. Both are tested by testdata/summaries.json.
 func Summary(body string, length int) string {
 	s := summary{room: length + 1}
-	mentions.EachBlock(HideSpoilers(body), s.block)
+	s.blocks(md.Parse(body))
 	text := s.out.String()
 	if s.room > 0 {
 		return text
@@ -26,41 +27,77 @@ type summary struct {
 	out       strings.Builder
 	room      int    // characters
 	separator string // precedes the next word
-	inTable   bool   // the current table has had text
 }
 
-func (s *summary) block(b mentions.Block) {
-	if s.room == 0 {
-		return
+func (s *summary) blocks(blocks []md.Block) {
+	for _, b := range blocks {
+		if s.room == 0 {
+			return
+		}
+		s.separator = " "
+		switch b.Kind {
+		case md.Paragraph, md.Heading:
+			s.add(plainText(b.Inlines))
+		case md.Code:
+			s.add(b.Text)
+		case md.Quote:
+			s.blocks(b.Blocks)
+		case md.List:
+			for _, item := range b.Items {
+				s.separator = " "
+				s.add(item.Checkbox())
+				s.blocks(item.Blocks)
+			}
+		case md.Table:
+			s.table(b.Rows)
+		}
 	}
-	switch b.Kind {
-	case mentions.Paragraph:
-		s.separator = " "
-		s.add(plainText(b.Text))
-	case mentions.Literal:
-		s.separator = " "
-		s.add(b.Text)
-	case mentions.Checkbox:
-		s.separator = " "
-		s.add(checkboxes[b.Text])
-	case mentions.Table:
-		s.separator = " "
-		s.inTable = false
-	case mentions.Row:
-		if s.inTable {
+}
+
+func (s *summary) table(rows [][][]md.Inline) {
+	start := s.out.Len()
+	for _, row := range rows {
+		if s.out.Len() > start {
 			s.separator = "; "
 		}
-	case mentions.Cell:
-		if text := plainText(b.Text); !isBlank(text) {
-			s.add(text)
-			s.separator = " · "
-			s.inTable = true
+		for _, cell := range row {
+			if text := plainText(cell); !isBlank(text) {
+				s.add(text)
+				s.separator = " · "
+			}
 		}
 	}
 }
 
-// The variation selector keeps a checked box from becoming an emoji.
-var checkboxes = map[string]string{"[ ]": "☐", "[x]": "☑\ufe0e", "[X]": "☑\ufe0e"}
+// plainText returns what the page shows of some nodes.
+func plainText(nodes []md.Inline) string {
+	var out strings.Builder
+	for i, n := range nodes {
+		switch {
+		case n.Kind == md.Spoiler:
+			out.WriteString(md.SpoilerMask)
+		case n.Kind == md.Text && i+1 < len(nodes) && nodes[i+1].Labelled:
+			out.WriteString(WithEmoji(withoutImageMark(n.Text)))
+		case n.Kind == md.Text:
+			out.WriteString(WithEmoji(n.Text))
+		case n.Kind == md.Code, n.Kind == md.Mention, n.Kind == md.Link && !n.Labelled:
+			out.WriteString(n.Text)
+		default:
+			out.WriteString(plainText(n.Children))
+		}
+	}
+	return out.String()
+}
+
+// withoutImageMark removes the ! of ![label](address) from the text before a link.
+func withoutImageMark(text string) string {
+	rest := strings.TrimSuffix(text, "!")
+	before, _ := utf8.DecodeLastRuneInString(rest)
+	if rest == "" || unicode.IsSpace(before) {
+		return rest
+	}
+	return text
+}
 
 func (s *summary) add(text string) {
 	for word := range strings.FieldsSeq(printable(strings.ReplaceAll(text, gap, ""))) {

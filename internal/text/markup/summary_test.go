@@ -43,6 +43,21 @@ func TestSummary(t *testing.T) {
 	}
 }
 
+func TestSummaryMasksSpoilers(t *testing.T) {
+	for body, want := range map[string]string{
+		"it was ||the\nbutler||!":              "it was ▒▒▒!",
+		"犯人は||彼||です":                           "犯人は▒▒▒です",
+		"||a|| or ||b||\n\nc ||d||":            "▒▒▒ or ▒▒▒ c ▒▒▒",
+		"|a|b|\n|-|-|\n" + `| \|\|c\|\| | d |`: "a · b; ▒▒▒ · d",
+		"**||a *b* `c`||** ||https://a.test||": "▒▒▒ ▒▒▒",
+		"a || b || c, a||b||c, `||d||`":        "a || b || c, a||b||c, ||d||",
+	} {
+		if got := Summary(body, 200); got != want {
+			t.Errorf("%q becomes %q, want %q", body, got, want)
+		}
+	}
+}
+
 func checkSummary(t *testing.T, body string) {
 	got := Summary(body, 40)
 	if !utf8.ValidString(got) || utf8.RuneCountInString(got) > 41 || strings.ContainsFunc(got, unicode.IsControl) {
@@ -56,6 +71,7 @@ func FuzzSummary(f *testing.F) {
 }
 
 // Whatever markup surrounds them, a summary has the words of a message in order, and not its spoiler.
+// In code and in a table, these bars hide nothing on the page either.
 func TestSummaryKeepsWordsAndSecrets(t *testing.T) {
 	noise := strings.Split(tick("*¦**¦***¦_¦~~¦´¦´´´¦\\¦[¦]¦](https://x.test)¦ ¦\n¦\n> ¦\n- ¦\n## ¦\n|-|\n¦"+gap), "¦")
 	for seed := range uint64(3000) {
@@ -70,7 +86,8 @@ func TestSummaryKeepsWordsAndSecrets(t *testing.T) {
 		checkSummary(t, body.String())
 		got := Summary(body.String(), 1000)
 		a, b, c := strings.Index(got, "Alfa"), strings.Index(got, "Bravo"), strings.Index(got, "Charlie")
-		if a < 0 || b < a || c < b || strings.Contains(got, "secret") {
+		hidden := !strings.Contains(body.String(), "`") && !strings.Contains(body.String(), "|-|")
+		if a < 0 || b < a || c < b || hidden && strings.Contains(got, "secret") {
 			t.Fatalf("seed %d: %q becomes %q", seed, body.String(), got)
 		}
 	}

@@ -1,56 +1,36 @@
-// Package mentions finds the @names in the Markdown of a message. Its parser also serves package markup,
-// which needs to read a body as the page does.
+// Package mentions finds the @names in the Markdown of a message.
 package mentions
 
-import "strings"
+import (
+	"strings"
 
-// Names returns the names that a body mentions, in lower case, as often as it
-// mentions them. Names in code, quotes and web addresses, and names after a
-// backslash, are not mentions.
+	"github.com/klatch-chat/klatch/internal/text/markdown"
+)
+
+// Names returns the names that a body mentions, in lower case, as often as it mentions them. Names in code,
+// quotes and web addresses, and names after a backslash, are not mentions. A body without an @ is not parsed.
 //
-// The browser client parses bodies by the same rules and marks the same names:
-// web/src/markdown/markdown.ts describes them. Both are tested by
-// testdata/mentions.json. No Markdown library is used here, because one that
-// disagreed with the page about where code begins would call people by text
-// that everybody sees as code.
-func Names(body string) []string {
-	if !strings.Contains(body, "@") {
-		return nil
-	}
-	var names []string
-	EachBlock(body, func(b Block) {
-		b.eachMention(func(s Span) {
-			names = append(names, strings.ToLower(b.Text[s.Start+1:s.End]))
-		})
-	})
-	return names
-}
+// The web client marks the same names. Both are tested by testdata/mentions.json.
+func Names(body string) []string { return markdown.Mentions(body) }
 
 // Signs reports for each @ of a body, in order, whether it begins a mention.
 func Signs(body string) []bool {
 	var signs []bool
-	EachBlock(body, func(b Block) {
-		done := 0
-		b.eachMention(func(s Span) {
-			signs = append(signs, make([]bool, strings.Count(b.Text[done:s.Start], "@"))...)
-			signs = append(signs, true)
-			done = s.End
-		})
-		signs = append(signs, make([]bool, strings.Count(b.Text[done:], "@"))...)
+	markdown.EachText(markdown.Parse(body), func(nodes []markdown.Inline) {
+		signs = appendSigns(signs, nodes)
 	})
 	return signs
 }
 
-func (b Block) eachMention(visit func(Span)) {
-	if b.Quoted || b.Kind == Literal || !strings.Contains(b.Text, "@") {
-		return
-	}
-	EachSpan(b.Text, func(s Span) {
-		if s.Kind == Mention {
-			visit(s)
+func appendSigns(signs []bool, nodes []markdown.Inline) []bool {
+	for _, n := range nodes {
+		signs = appendSigns(signs, n.Children)
+		if n.Kind == markdown.Link && !n.Labelled { // its address was its child
+			continue
 		}
-	})
+		for range strings.Count(n.Text, "@") + strings.Count(n.Title, "@") {
+			signs = append(signs, n.Kind == markdown.Mention)
+		}
+	}
+	return signs
 }
-
-// maxName is the most characters of a mentioned name: those of a username, and of its suffix.
-const maxName = 64 + 16

@@ -92,7 +92,7 @@ func checkSigns(t *testing.T, body string) {
 }
 
 func TestSigns(t *testing.T) {
-	parts := strings.Split("@a¦@b¦@c¦@¦ ¦\n¦\n¦\r\n¦`¦```¦> ¦- ¦  ¦[x] ¦## ¦|¦\n|-|\n¦\\¦[¦](¦)¦https://x.test/¦<br>", "¦")
+	parts := strings.Split("@a¦@b¦@c¦@¦ ¦\n¦\n¦\r\n¦`¦```¦> ¦- ¦  ¦[x] ¦## ¦|¦\n|-|\n¦\\¦[¦](¦)¦https://x.test/¦<br>¦<¦>¦](www.x.test/@¦ \"@\")¦mailto:¦**", "¦")
 	for seed := range uint64(5000) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		var body strings.Builder
@@ -103,15 +103,20 @@ func TestSigns(t *testing.T) {
 	}
 }
 
-// BenchmarkNamesIn reads bodies made to be slow: a parser that is not linear
-// shows as a unit far slower than the others.
-func BenchmarkNamesIn(b *testing.B) {
-	for _, unit := range []string{"word ", "`", "```\n", "a ```x````\n", "a ```\n", "[", "[](", "](", "> ", ">\n", "- ", "\\*", "\\", "<https://", "https://a/(", "@", "@a.", "``a`", "[a](https://b \"", "- ```\n", "|a|\n|-|\n", "|`", "- a\n\n", "# a\n"} {
-		b.Run(strings.ReplaceAll(unit, "\n", "¶"), func(b *testing.B) {
-			body := strings.Repeat(unit, 1<<14/len(unit)) + "@ada"
-			b.SetBytes(int64(len(body)))
+// BenchmarkNames reads usual posts. BenchmarkWorstCases in package markdown has those made to be slow.
+func BenchmarkNames(b *testing.B) {
+	const answer = "## Plan\n\nThe build is **slow** because `make` runs twice, see https://example.org/ci/41.\n\n" +
+		"1. Build:\n   ```sh\n   make test\n   ```\n2. Ship it when the tests have passed\n\n"
+	for _, c := range []struct{ name, body string }{
+		{"none", "Good morning, who has the key to the meeting room today?"},
+		{"short", "Good morning @ada, who has the key to the meeting room today?"},
+		{"marks", "@ada @grace **please** review [the fix](https://example.org/pull/41) of `parse`, thanks!"},
+		{"long", strings.Repeat(answer, 10) + "What do you think, @ada?"},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			b.ReportAllocs()
 			for b.Loop() {
-				Names(body)
+				Names(c.body)
 			}
 		})
 	}

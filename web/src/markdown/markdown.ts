@@ -16,8 +16,9 @@
 //   - Tables are GitHub's, but no cell is dropped, a row needs a |, and <br> in a cell is a line break. The 40th cell has the rest of its row.
 //   - There are no images, HTML, entities, underlined headings or indented code: all that is text.
 //   - Web addresses are links, and end before the punctuation of the sentence around them, in any script.
-//   - @name in a quote, in code or in an address calls nobody. The server decides by the same rules (internal/text/mentions/inline.go);
-//     internal/text/mentions/testdata/mentions.json is a table that both are tested by.
+//   - @name in a quote, in code or in an address calls nobody.
+//
+// The server's parser, internal/text/markdown, has the same rules. Both must return the trees in its testdata/cases.json.
 //
 // Why no library: markdown-it and micromark follow CommonMark to the letter, so most of the rules above would be
 // extensions of our own to them. The smaller weighs 18 KB by Brotli, ours 4; the first page may have 50 in all.
@@ -77,7 +78,7 @@ export function checkbox({ done }: Item): string {
   return done === undefined ? "" : done ? "☑\ufe0e " : "☐ ";
 }
 
-/** What plain text has in the place of a spoiler. internal/text/markup/spoiler.go must hide all that the page hides. */
+/** What plain text has in the place of a spoiler. The server has the same in internal/text/markdown. */
 export const spoilerMask = "▒▒▒";
 
 /** Reports whether a node is a link to a message without a label. Its address tells a reader nothing. */

@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/text/markup"
+	"github.com/klatch-chat/klatch/internal/text/shortcodes"
 )
 
 type message struct {
@@ -69,7 +70,7 @@ func (e emoji) String() string {
 	if e.ID != 0 {
 		return ":" + strings.ToLower(e.Name) + ":"
 	}
-	if full, _ := markup.Emoji(e.Code); strings.ReplaceAll(full, "\uFE0F", "") == e.Name {
+	if full, _ := shortcodes.Emoji(e.Code); strings.ReplaceAll(full, "\uFE0F", "") == e.Name {
 		return full // as the page would send it
 	}
 	return e.Name

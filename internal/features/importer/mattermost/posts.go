@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/text/markup"
+	"github.com/klatch-chat/klatch/internal/text/shortcodes"
 )
 
 // post is a post, a direct post or a reply.
@@ -172,7 +173,7 @@ func (r *reader) sendMessage(m record.Message, p *post) (err error) {
 			}
 			continue
 		}
-		emoji, ok := markup.Emoji(name)
+		emoji, ok := shortcodes.Emoji(name)
 		if !ok {
 			emoji = ":" + name + ":"
 		}

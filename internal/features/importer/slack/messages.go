@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/text/markup"
+	"github.com/klatch-chat/klatch/internal/text/shortcodes"
 )
 
 type message struct {
@@ -259,7 +260,7 @@ func removeMarks(decoded any) any {
 
 func (r *reader) addReactions(out *record.Message, m *message) error {
 	for _, reaction := range m.Reactions {
-		emoji, ok := markup.Emoji(reaction.Name)
+		emoji, ok := shortcodes.Emoji(reaction.Name)
 		if !ok {
 			name, _, _ := strings.Cut(reaction.Name, "::")
 			emoji = ":" + name + ":"

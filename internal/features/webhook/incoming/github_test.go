@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/text/markdown"
 	"github.com/klatch-chat/klatch/internal/text/markup"
-	"github.com/klatch-chat/klatch/internal/text/mentions"
 )
 
 // The payloads are written from GitHub's documentation, and from the types of Gitea and Forgejo. ¶ stands for a
@@ -202,12 +202,15 @@ func FuzzGitHubEvent(f *testing.F) {
 		if !utf8.ValidString(message) || len(message) > 16<<10 || strings.Count(message, "\n") > shownCommits {
 			t.Fatalf("%s becomes %q", body, message)
 		}
-		mentions.EachBlock(message, func(b mentions.Block) {
-			mentions.EachSpan(b.Text, func(s mentions.Span) {
-				if s.Kind != mentions.Escape && s.Kind != mentions.Destination {
-					t.Fatalf("%s becomes %q, with the markup %q", body, message, b.Text[s.Start:s.End])
+		var check func([]markdown.Inline)
+		check = func(nodes []markdown.Inline) {
+			for _, n := range nodes {
+				if n.Kind == markdown.Code || n.Kind == markdown.Mention || n.Kind == markdown.Link && !n.Labelled {
+					t.Fatalf("%s becomes %q, with the markup %q", body, message, n.Text)
 				}
-			})
-		})
+				check(n.Children)
+			}
+		}
+		markdown.EachText(markdown.Parse(message), check)
 	})
 }

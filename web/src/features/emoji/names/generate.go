@@ -17,7 +17,7 @@ import (
 )
 
 func main() {
-	known, err := os.ReadFile("../../../../../internal/text/markup/emoji.txt")
+	known, err := os.ReadFile("../../../../../internal/text/shortcodes/emoji.txt")
 	check(err)
 	table := strings.ReplaceAll(string(known), "\ufe0f", "") // as CLDR writes them
 	for _, language := range os.Args[2:] {
