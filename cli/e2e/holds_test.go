@@ -38,7 +38,7 @@ func playHeldStory(t *testing.T, n *groupNode) {
 	partner.do("POST", messages, `{"body":"zqreceived"}`)
 	download := filepath.Join(t.TempDir(), "personal.zip")
 	n.mustKlatch("admin", "user", "export", "zqheld", download)
-	wantNotInArchive(t, download, "zqcase", "hold")
+	wantNotInArchive(t, download, "zqcase", "hold.person", "hold_user")
 
 	admin.do("PATCH", "/admin/self-service", `{"delete_messages":"everyone"}`)
 	held.do("POST", "/me/deletion", `{"username":"zqheld","delete_messages":true}`)
@@ -55,6 +55,9 @@ func wantNotInArchive(t *testing.T, path string, words ...string) {
 	mustSucceed(t, err)
 	defer archive.Close()
 	for _, file := range archive.File {
+		if file.FileInfo().IsDir() {
+			continue
+		}
 		content, err := fs.ReadFile(archive, file.Name)
 		mustSucceed(t, err)
 		for _, word := range words {

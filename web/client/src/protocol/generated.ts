@@ -1069,6 +1069,8 @@ export interface Erasure {
   nodes: ErasureNode[];
   /** Erasure leaves these alone */
   held_rooms: HeldRoom[];
+  /** Counts the persons on hold, besides the caller. Erasure leaves their private and direct rooms alone */
+  held_persons?: number;
   /** The earliest time of the next order, which follows only if something has changed. It is absent if this node orders none by itself */
   next_at?: string;
   /** Absent before the first order */
@@ -1353,6 +1355,16 @@ export interface Hold {
   /** Absent: the operator */
   by?: string;
   reason?: string;
+}
+
+/** Has all holds */
+export interface HoldList {
+  /** One for each person and case, without those on the caller */
+  persons: PersonHold[];
+  /** With a hold of their own */
+  rooms: HeldRoom[];
+  /** Says why a node may erase what the holds on persons cover */
+  warning?: string;
 }
 
 /** One response to a FactorChallenge */
@@ -2043,6 +2055,14 @@ export interface NewPause {
   duration_s: number;
 }
 
+/** Puts a person on hold. Repeating it is harmless */
+export interface NewPersonHold {
+  /** An id or a username, also of a deleted account that no erasure has reached */
+  person: string;
+  /** Tells the holds on one person apart, regardless of capitals. The audit log keeps it */
+  case: string;
+}
+
 /** What a recovery spares */
 export interface NewRecovery {
   /** Has kinds of optional ways in. The account must have each */
@@ -2581,10 +2601,30 @@ export interface PersonChange {
   title?: string;
 }
 
+/** Keeps the private and direct rooms of a person from expiring and from being erased, for one case */
+export interface PersonHold {
+  user: string;
+  /** Of a deleted account, its last one */
+  username: string;
+  case: string;
+  at: string;
+  /** Absent: the operator */
+  by?: string;
+  deleted?: boolean;
+}
+
 /** A page of people */
 export interface PersonList {
   items: Person[];
   next: string | null;
+}
+
+/** Lifts one hold on a person */
+export interface PersonRelease {
+  /** An id or a username. A name stands for the account on hold that has or had it */
+  person: string;
+  /** May be omitted if the person has only one hold */
+  case?: string;
 }
 
 /** A pinned message */
@@ -2603,6 +2643,19 @@ export interface PinList {
   users: User[];
   /** The cursor of the next page, to pass as after; absent at the end */
   next?: string;
+}
+
+/** Says what a hold on a person covers */
+export interface PlacedHold {
+  hold: PersonHold;
+  /** Counts the person's rooms that are on hold now. Those that they enter later follow */
+  kept_rooms: number;
+  /** Has the public rooms that the person is or was in, or has written in, and that are not on hold */
+  not_kept: UnheldRoom[];
+  /** How many NotKept omits */
+  more_not_kept?: number;
+  /** Says why a node may learn of the hold too late */
+  warning?: string;
 }
 
 /** A poll with its results, without the votes of users whom the reader blocks */
@@ -2913,6 +2966,14 @@ export interface Registration {
   display_name?: string;
   /** Required where registration is by invite */
   invite?: string;
+}
+
+/** The result of a release */
+export interface ReleasedHold {
+  /** False: there is no such hold */
+  released: boolean;
+  /** The person's other holds */
+  remaining: PersonHold[];
 }
 
 /** One user's report of a message */
@@ -4082,6 +4143,14 @@ export interface URLsToSign {
   urls: string[];
   /** The most seconds that the URLs last; default 3600 */
   expires_in?: number;
+}
+
+/** A public room that a hold on a person does not cover */
+export interface UnheldRoom {
+  room: string;
+  /** Empty for a deleted room */
+  name: string;
+  deleted?: boolean;
 }
 
 /** A form with files, whatever their fields are called */
