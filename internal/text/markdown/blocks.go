@@ -13,33 +13,44 @@ const (
 	maxLevel      = 6 // of a heading
 )
 
-// inlineParser parses the text of a paragraph, heading or cell. It is called in the order of the body.
-type inlineParser func(text string, quoted bool) []Inline
-
 // blockParser parses the lines of a body, a quote or an item. A method that is named for a block adds that block
 // if one begins at a line. It returns the line that follows, and whether it has added one.
 type blockParser struct {
 	lines  []string
 	depth  int
 	quoted bool
-	inline inlineParser
+
+	// If visit is set, it receives the text of each paragraph, heading and cell in order, and no tree is built.
+	visit func(text string, quoted bool)
 
 	blocks    []Block
 	paragraph []string // a range of lines that is not yet in a block
 	unquoted  int      // the first line that may begin a quote: those before it would be an empty one
 	unclosed  int      // a fence of this length was not closed, so no fence as long opens code
-	closers   []int    // for each length of a fence, the last line that closes it; filled when first needed
+	closers   []int    // for each length of a fence, the last line that closes it; filled when one is not closed
 }
 
-func parseBlocks(body string, inline inlineParser) []Block {
-	lines := strings.Split(strings.ReplaceAll(body, "\r\n", "\n"), "\n")
-	p := blockParser{lines: lines, inline: inline}
-	return p.parse()
+func splitLines(body string) []string {
+	return strings.Split(strings.ReplaceAll(body, "\r\n", "\n"), "\n")
 }
 
 func (p *blockParser) nested(lines []string, quoted bool) []Block {
-	inner := blockParser{lines: lines, depth: p.depth + 1, quoted: quoted, inline: p.inline}
+	inner := blockParser{lines: lines, depth: p.depth + 1, quoted: quoted, visit: p.visit}
 	return inner.parse()
+}
+
+func (p *blockParser) add(b Block) {
+	if p.visit == nil {
+		p.blocks = append(p.blocks, b)
+	}
+}
+
+func (p *blockParser) inlines(text string) []Inline {
+	if p.visit != nil {
+		p.visit(text, p.quoted)
+		return nil
+	}
+	return parseInline(text, p.quoted)
 }
 
 func (p *blockParser) parse() []Block {
@@ -53,7 +64,7 @@ func (p *blockParser) parse() []Block {
 		switch line := p.lines[at]; {
 		case at > top && isRule(line):
 			p.endParagraph()
-			p.blocks = append(p.blocks, Block{Kind: Rule})
+			p.add(Block{Kind: Rule})
 		case isBlank(line):
 			p.endParagraph()
 		case len(p.paragraph) == 0:
@@ -89,8 +100,7 @@ func (p *blockParser) endParagraph() {
 	if len(p.paragraph) == 0 {
 		return
 	}
-	inlines := p.inline(strings.Join(p.paragraph, "\n"), p.quoted)
-	p.blocks = append(p.blocks, Block{Kind: Paragraph, Inlines: inlines})
+	p.add(Block{Kind: Paragraph, Inlines: p.inlines(strings.Join(p.paragraph, "\n"))})
 	p.paragraph = nil
 }
 
@@ -113,7 +123,7 @@ func (p *blockParser) heading(at int) (int, bool) {
 		return 0, false
 	}
 	p.endParagraph()
-	p.blocks = append(p.blocks, Block{Kind: Heading, Level: level, Inlines: p.inline(title, p.quoted)})
+	p.add(Block{Kind: Heading, Level: level, Inlines: p.inlines(title)})
 	return at + 1, true
 }
 
@@ -146,7 +156,7 @@ func (p *blockParser) quote(at int) (int, bool) {
 		return 0, false
 	}
 	p.endParagraph()
-	p.blocks = append(p.blocks, Block{Kind: Quote, Blocks: p.nested(inner, true)})
+	p.add(Block{Kind: Quote, Blocks: p.nested(inner, true)})
 	return next, true
 }
 
@@ -175,7 +185,7 @@ func (p *blockParser) list(at int) (int, bool) {
 		}
 		start, ok = parseItemStart(p.lines[at])
 	}
-	p.blocks = append(p.blocks, list)
+	p.add(list)
 	return at, true
 }
 

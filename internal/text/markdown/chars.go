@@ -13,7 +13,12 @@ import (
 const gap = "\ufeff"
 
 // isSpace matches \s.
-func isSpace(r rune) bool { return unicode.IsSpace(r) && r != '\u0085' || r == '\ufeff' }
+func isSpace(r rune) bool {
+	if r < utf8.RuneSelf {
+		return r == ' ' || r >= '\t' && r <= '\r'
+	}
+	return unicode.IsSpace(r) && r != '\u0085' || r == '\ufeff'
+}
 
 // isWord matches \w.
 func isWord(r rune) bool { return isAlphanumeric(r) || r == '_' }
@@ -87,7 +92,8 @@ func utf16Len(s string) int {
 	return n
 }
 
-// hasPrefixFold is strings.HasPrefix for a prefix in ASCII, in any case.
+// hasPrefixFold reports whether s begins with a prefix, in any case. The prefix is a word in lower-case ASCII.
 func hasPrefixFold(s, prefix string) bool {
-	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
+	const lowerCase = 'a' - 'A'
+	return len(s) >= len(prefix) && s[0]|lowerCase == prefix[0] && strings.EqualFold(s[:len(prefix)], prefix)
 }

@@ -49,7 +49,7 @@ func (p *blockParser) code(at int) (int, bool) {
 	if allBlank(lines) { // nothing would be seen, so the fences are
 		p.endParagraph()
 		typed := Inline{Kind: Text, Text: strings.Join(p.lines[at:next], "\n")}
-		p.blocks = append(p.blocks, Block{Kind: Paragraph, Inlines: []Inline{typed}})
+		p.add(Block{Kind: Paragraph, Inlines: []Inline{typed}})
 		return next, true
 	}
 
@@ -58,7 +58,7 @@ func (p *blockParser) code(at int) (int, bool) {
 	}
 	p.endParagraph()
 	block.Text = strings.Join(lines, "\n")
-	p.blocks = append(p.blocks, block)
+	p.add(block)
 	if isBlank(after) {
 		return next, true
 	}
@@ -105,16 +105,15 @@ func openingFence(line string) (run, bool) {
 // closingFence returns the first line, from one on, with an odd number of fences of at least a length, and the
 // first of these. If there is none, it returns the number of lines.
 func (p *blockParser) closingFence(from, length int) (int, run, bool) {
+	hopeless := p.closers != nil && (length >= len(p.closers) || p.closers[length] < from)
+	for at := from; at < len(p.lines) && !hopeless; at++ {
+		fences := runsOf(p.lines[at], '`', length)
+		if len(fences)%2 == 1 {
+			return at, fences[0], true
+		}
+	}
 	if p.closers == nil {
 		p.closers = lastClosers(p.lines)
-	}
-	if length < len(p.closers) {
-		for at := from; at <= p.closers[length]; at++ {
-			fences := runsOf(p.lines[at], '`', length)
-			if len(fences)%2 == 1 {
-				return at, fences[0], true
-			}
-		}
 	}
 	p.unclosed = length
 	return len(p.lines), run{}, false

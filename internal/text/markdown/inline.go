@@ -10,7 +10,7 @@ const maxInlineDepth = 16
 
 func parseInline(text string, quoted bool) []Inline {
 	s := scanner{text: text, quoted: quoted}
-	s.scan()
+	s.scan(len(text))
 	b := treeBuilder{text: text}
 	for _, t := range s.tokens {
 		b.add(t)
@@ -45,24 +45,37 @@ func (b *treeBuilder) add(t token) {
 }
 
 func (b *treeBuilder) addWhole(t token) {
-	if t.kind == Link && b.inLink { // an address in a label is text
-		if t.link.angled {
-			b.skip(t.start, t.start+1)
-			b.skip(t.end-1, t.end)
-		}
-		return
-	}
-	b.endText(t.start)
-	b.done = t.end
 	typed := b.text[t.start:t.end]
 	switch t.kind {
 	case Code:
-		b.nodes = append(b.nodes, Inline{Kind: Code, Text: codeText(typed)})
+		b.addNode(t, Inline{Kind: Code, Text: codeText(typed)})
 	case Mention:
-		b.nodes = append(b.nodes, Inline{Kind: Mention, Text: typed})
+		b.addNode(t, Inline{Kind: Mention, Text: typed})
 	case Link:
-		b.nodes = append(b.nodes, t.link.node([]Inline{{Kind: Text, Text: t.link.typed}}))
+		if t.link != nil {
+			b.addAngled(t)
+			return
+		}
+		href, ok := safeHref(typed)
+		if ok && !b.inLink { // an address in a label is text
+			b.addNode(t, Inline{Kind: Link, Text: typed, Href: href, Children: []Inline{{Kind: Text, Text: typed}}})
+		}
 	}
+}
+
+func (b *treeBuilder) addAngled(t token) {
+	if b.inLink {
+		b.skip(t.start, t.start+len("<"))
+		b.skip(t.end-len(">"), t.end)
+		return
+	}
+	b.addNode(t, t.link.node([]Inline{{Kind: Text, Text: t.link.typed}}))
+}
+
+func (b *treeBuilder) addNode(t token, n Inline) {
+	b.endText(t.start)
+	b.done = t.end
+	b.nodes = append(b.nodes, n)
 }
 
 // codeText returns code without its backticks, and without a pair of spaces next to them.

@@ -119,6 +119,9 @@ func webAddressLen(text string, host int) int {
 // endsPath reports whether a character is a space, or one of the quotation marks, brackets and stops that people
 // put around an address.
 func endsPath(r rune) bool {
+	if isAlphanumeric(r) {
+		return false
+	}
 	return isSpace(r) || strings.ContainsRune("<>\"`“”„‟«»‹›「」『』《》〈〉【】（）［］｛｝，。、；：！？｜،؛؟۔।॥։።។", r)
 }
 

@@ -11,7 +11,7 @@
 //
 // Most files have a twin in web/src/markdown, and testdata/cases.json has bodies with the tree that both must
 // return. To change a rule, change both and add a case. Browsers differ in their version of Unicode and in
-// details of the URL Standard, so the cases avoid those.
+// details of the URL Standard, such as invalid Punycode, so the cases avoid those.
 package markdown
 
 import "strings"
@@ -86,29 +86,28 @@ const SpoilerMask = "▒▒▒"
 
 // Parse returns the blocks of a body.
 func Parse(body string) []Block {
-	return parseBlocks(body, parseInline)
+	p := blockParser{lines: splitLines(body)}
+	return p.parse()
 }
 
 // Mentions returns the names of the Mention nodes that Parse would return, in lower case and without the @. It
-// runs for every post, so it builds no inline nodes and scans only the texts that have an @.
+// runs for every post, so it builds no tree, and scans each text only up to its last @.
 func Mentions(body string) []string {
 	if !strings.Contains(body, "@") {
 		return nil
 	}
 	var names []string
-	parseBlocks(body, func(text string, quoted bool) []Inline {
-		if quoted || !strings.Contains(text, "@") {
-			return nil
-		}
-		s := scanner{text: text}
-		s.scan()
+	p := blockParser{lines: splitLines(body)}
+	p.visit = func(text string, quoted bool) {
+		s := scanner{text: text, quoted: quoted}
+		s.scan(strings.LastIndexByte(text, '@') + 1)
 		for _, t := range s.tokens {
 			if t.kind == Mention {
 				names = append(names, mentionName(text[t.start:t.end]))
 			}
 		}
-		return nil
-	})
+	}
+	p.parse()
 	return names
 }
 

@@ -21,7 +21,7 @@ type token struct {
 	role       role
 	kind       Kind
 	start, end int
-	link       *target // of an address, and of the closing token of a link
+	link       *target // of an address in < >, and of the closing token of a link
 }
 
 // scanner finds the tokens of a text in one pass. An opening mark waits on a stack. Its closing mark removes it
@@ -49,8 +49,9 @@ type opener struct {
 	token int
 }
 
-func (s *scanner) scan() {
-	for at := 0; at < len(s.text); {
+// scan finds the tokens that begin before an index.
+func (s *scanner) scan(end int) {
+	for at := 0; at < end; {
 		switch s.text[at] {
 		case '\\':
 			at = s.escape(at)
@@ -131,7 +132,7 @@ func (s *scanner) mention(at int) int {
 	return s.add(token{kind: Mention, start: at, end: at + 1 + len(name)})
 }
 
-// address takes what is written like an address. Even if it is no valid one, it has no markup.
+// address takes what is written like an address. It has no markup, even if it turns out to be no link.
 func (s *scanner) address(at int) int {
 	if at > 0 && isWord(rune(s.text[at-1])) {
 		return at + 1
@@ -140,11 +141,7 @@ func (s *scanner) address(at int) int {
 	if typed == "" {
 		return at + 1
 	}
-	href, ok := safeHref(typed)
-	if !ok {
-		return at + len(typed)
-	}
-	return s.add(token{kind: Link, start: at, end: at + len(typed), link: &target{typed: typed, href: href}})
+	return s.add(token{kind: Link, start: at, end: at + len(typed)})
 }
 
 func (s *scanner) angled(at int) int {

@@ -23,7 +23,7 @@ func (p *blockParser) table(at int) (int, bool) {
 		rows = append(rows, p.row(p.lines[next], len(align)))
 		next++
 	}
-	p.blocks = append(p.blocks, Block{Kind: Table, Align: align, Rows: rows})
+	p.add(Block{Kind: Table, Align: align, Rows: rows})
 	return next, true
 }
 
@@ -71,7 +71,7 @@ func (p *blockParser) row(line string, columns int) [][]Inline {
 	row := make([][]Inline, len(cells))
 	for i, cell := range cells {
 		text := strings.ReplaceAll(trimSpace(cell), `\|`, "|")
-		row[i] = p.inline(withLineBreaks(text), p.quoted)
+		row[i] = p.inlines(withLineBreaks(text))
 	}
 	return row
 }

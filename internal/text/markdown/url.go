@@ -270,7 +270,7 @@ func normalizePath(path string) string {
 // percentEncode encodes the characters of a set, and all that are not printable ASCII.
 func percentEncode(s, set string) string {
 	const hex = "0123456789ABCDEF"
-	keeps := func(r rune) bool { return r > ' ' && r <= '~' && !strings.ContainsRune(set, r) }
+	keeps := func(r rune) bool { return isAlphanumeric(r) || r > ' ' && r <= '~' && !strings.ContainsRune(set, r) }
 	if prefixLen(s, keeps) == len(s) {
 		return s
 	}

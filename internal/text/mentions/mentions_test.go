@@ -110,7 +110,8 @@ func BenchmarkNames(b *testing.B) {
 	for _, c := range []struct{ name, body string }{
 		{"none", "Good morning, who has the key to the meeting room today?"},
 		{"short", "Good morning @ada, who has the key to the meeting room today?"},
-		{"marks", "@ada @grace **please** review [the fix](https://example.org/pull/41) of `parse`, thanks!"},
+		{"first", "@ada @grace **please** review [the fix](https://example.org/pull/41) of `parse`, thanks!"},
+		{"last", "**Please** review [the fix](https://example.org/pull/41) of `parse`, thanks! @ada @grace"},
 		{"long", strings.Repeat(answer, 10) + "What do you think, @ada?"},
 	} {
 		b.Run(c.name, func(b *testing.B) {
