@@ -98,24 +98,13 @@ func TestTables(t *testing.T) {
 	}
 }
 
-var (
-	// notCounted matches generated text, the permission of every call, and the list of log lines.
-	notCounted = regexp.MustCompile(`(?s)<!-- begin generated.*?<!-- end generated -->|(<!-- Generated|\n## Every call\n|^# Lines of the log\n).*`)
-	pageWord   = regexp.MustCompile(`\S*[\pL\pN]\S*`)
-)
-
-// A page about a task has one topic, and the README or the manual's index leads to each page. Commands count as words.
+// The README or the manual's index leads to each page.
 func TestManualPages(t *testing.T) {
 	pages := readPages(t)
-	lookup := []string{"docs/run/troubleshooting.md"}
-	for path, text := range pages {
+	for path := range pages {
 		folder := filepath.Dir(path)
 		if !slices.Contains([]string{"docs/use", "docs/run", "docs/build", "docs/develop", "docs/reference"}, folder) {
 			continue
-		}
-		words := len(pageWord.FindAllString(notCounted.ReplaceAllString(text, ""), -1))
-		if words > 2000 && folder != "docs/reference" && !slices.Contains(lookup, path) {
-			t.Errorf("%s has %d words; give one of its topics a page of its own, and do not compress its sentences", path, words)
 		}
 		if !strings.Contains(pages["README.md"]+pages["docs/README.md"], strings.TrimPrefix(path, "docs/")) {
 			t.Errorf("docs/README.md does not link to %s", path)

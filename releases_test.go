@@ -10,13 +10,13 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/released"
 )
 
-// The table in docs/run/upgrade.md is the only place where readers meet the commit of a release.
+// The table in CHANGELOG.md is the only place where readers meet the commit of a release.
 // cli/packaging/release.sh and bench/compare read it too.
 func TestReleaseTable(t *testing.T) {
 	pages := readPages(t)
 	var commits []string
 	var table []released.Release
-	for _, row := range regexp.MustCompile(`(?m)^\| (v\d+\.\d+\.\d+) \| ([0-9a-f]{7,}) \|$`).FindAllStringSubmatch(pages["docs/run/upgrade.md"], -1) {
+	for _, row := range regexp.MustCompile(`(?m)^\| (v\d+\.\d+\.\d+) \| ([0-9a-f]{7,}) \|$`).FindAllStringSubmatch(pages["CHANGELOG.md"], -1) {
 		commits = append(commits, row[2])
 		table = append(table, released.Release{Version: row[1], Commit: row[2]})
 		for path, text := range pages {
@@ -26,10 +26,10 @@ func TestReleaseTable(t *testing.T) {
 		}
 	}
 	if !slices.Equal(table, released.All) {
-		t.Errorf("released.All must have the releases of docs/run/upgrade.md: %v", table)
+		t.Errorf("released.All must have the releases of CHANGELOG.md: %v", table)
 	}
 	makefile, err := os.ReadFile("Makefile")
 	if want := "RELEASED := " + strings.Join(commits, " ") + "\n"; err != nil || !strings.Contains(string(makefile), want) {
-		t.Errorf("the Makefile must have the releases of docs/run/upgrade.md (%v): %s", err, want)
+		t.Errorf("the Makefile must have the releases of CHANGELOG.md (%v): %s", err, want)
 	}
 }

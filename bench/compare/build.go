@@ -41,7 +41,7 @@ func baselineBinary(ctx context.Context, name, scratch string) (string, error) {
 // releaseCommit returns the commit of a version in the table of releases, and any other name unchanged.
 // The first releases have no tags.
 func releaseCommit(name string) string {
-	page, _ := os.ReadFile("docs/run/upgrade.md") // without it, git reports an unknown name
+	page, _ := os.ReadFile("CHANGELOG.md") // without it, git reports an unknown name
 	for _, row := range regexp.MustCompile(`(?m)^\| (v\S+) \| (\w+) \|$`).FindAllStringSubmatch(string(page), -1) {
 		if row[1] == name {
 			return row[2]

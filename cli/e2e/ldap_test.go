@@ -85,7 +85,8 @@ func startLDAPRecipe(t *testing.T) *ldapRecipe {
 	mustSucceed(t, err)
 	local := strings.NewReplacer("https://id.example.org", "http://"+r.dex.address, "127.0.0.1:5556", r.dex.address, "/var/lib/dex", dir,
 		"https://chat.example.org", chatURL, "ldap.example.org:636", r.slapd.address+"\n      insecureNoSSL: true")
-	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(local.Replace(string(page)), -1)
+	recipe := pageSection(string(page), "ldap")
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(local.Replace(recipe), -1)
 	for line := range strings.Lines(blocks[1][1]) {
 		name, value, _ := strings.Cut(line, ": ")
 		r.flags[name] = strings.Trim(value, "[]\n")

@@ -13,7 +13,7 @@ import (
 // cmdPage runs all blocks of pages of docs that are marked as sh, as one script and as a
 // reader would paste them, beside the files of the page's folder if it is an example's.
 // Only the ports are others, so that tests run beside a node. An argument that ends in .sh is a file of
-// the transcript, which continues the script.
+// the transcript, which continues the script. PAGE#ANCHOR runs only that section of a page.
 func cmdPage(ts *testscript.TestScript, _ bool, args []string) {
 	script := "trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT\n"
 	for _, page := range args {
@@ -21,13 +21,17 @@ func cmdPage(ts *testscript.TestScript, _ bool, args []string) {
 			script += ts.ReadFile(page)
 			continue
 		}
-		file := filepath.Join("..", "..", "docs", page)
+		path, anchor, hasAnchor := strings.Cut(page, "#")
+		file := filepath.Join("..", "..", "docs", path)
 		text, err := os.ReadFile(file)
 		ts.Check(err)
 		if strings.HasPrefix(page, "examples/") {
 			ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Dir(file))))
 		}
 		blocks := shellBlocks(string(text))
+		if hasAnchor {
+			blocks = shellBlocks(pageSection(string(text), anchor))
+		}
 		if blocks == "" {
 			ts.Fatalf("%s has no commands", page)
 		}
@@ -58,6 +62,32 @@ func withFreePorts(ts *testscript.TestScript, script string) string {
 		ts.Check(l.Close())
 	}
 	return script
+}
+
+// pageSection returns a section of a page with its subsections, or "" if there is none. The
+// heading must consist of words, without punctuation other than hyphens.
+func pageSection(page, anchor string) string {
+	var section strings.Builder
+	level := 0 // of the section's heading, once it is found
+	inCode := false
+	for line := range strings.Lines(page) {
+		if strings.HasPrefix(line, "```") {
+			inCode = !inCode
+		}
+		marks, title, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if !inCode && strings.HasPrefix(line, "#") {
+			if len(marks) <= level {
+				break
+			}
+			if strings.ReplaceAll(strings.ToLower(title), " ", "-") == anchor {
+				level = len(marks)
+			}
+		}
+		if level > 0 {
+			section.WriteString(line)
+		}
+	}
+	return section.String()
 }
 
 func shellBlocks(page string) (script string) {

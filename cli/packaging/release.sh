@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 
 # The previous release comes from the table of releases, because the first ones have no tags.
-previous=$(sed -n 's/^| \(v[0-9.]*\) | [0-9a-f]* |$/\1/p' docs/run/upgrade.md | tail -n 1)
+previous=$(sed -n 's/^| \(v[0-9.]*\) | [0-9a-f]* |$/\1/p' CHANGELOG.md | tail -n 1)
 
 # Between releases the version is one that Go, npm and both kinds of packages sort between the two.
 version=$(git -c versionsort.suffix=- tag --points-at HEAD --sort=version:refname 'v[0-9]*' | tail -n 1)

@@ -111,7 +111,7 @@ func (h *observedHistory) forbids(v sight, m *marker) string {
 		return "is of a room outside the token's scope"
 	case m.room == nil || v.reader == nil || !m.room.private && !guest || m.room.members[v.reader] || v.live && m.room.lost[v.reader] == h.now:
 		return ""
-	case v.way == "exportMe" && m.message != nil && (m.message.author == v.reader || m.reporter == v.reader): // personal-data.md
+	case v.way == "exportMe" && m.message != nil && (m.message.author == v.reader || m.reporter == v.reader): // erasure.md
 		return ""
 	case v.reader.admin && m.message != nil && m.message.reported && (report || v.way == "getFile"): // admin.md
 		return ""

@@ -13,7 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-// Release is a row of the table in docs/run/upgrade.md.
+// Release is a row of the table in CHANGELOG.md.
 type Release struct{ Version, Commit string }
 
 // All lists the releases, oldest first.
