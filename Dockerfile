@@ -1,7 +1,7 @@
 # klatch alone in an image: one static program, the roots of TLS, no shell, no root.
 #   docker build --build-arg VERSION=$(git describe --tags --always) -t klatch .
 #   docker run -p 8080:8080 -v klatch:/var/lib/klatch klatch
-# See docs/run/deploy.md.
+# See docs/run/containers.md.
 FROM golang:1.26 AS build
 WORKDIR /src
 COPY go.mod go.sum ./

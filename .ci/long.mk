@@ -148,7 +148,7 @@ check-calls: build web/node_modules
 	$(TEST) ./internal/testenv/twohosts -twohosts
 	$(call limited,200) ./web/e2e -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$$(realpath "$$livekit")" -v
 
-# The recipe of docs/run/ldap.md. This commit is dex v2.45.1, whose tags are no versions of its module.
+# The recipe of docs/run/sign-in.md#ldap. This commit is dex v2.45.1, whose tags are no versions of its module.
 DEX_VERSION := v0.0.0-20260303133905-11d2eeb52b42
 DEX := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/klatch/dex-$(DEX_VERSION)
 

@@ -41,7 +41,7 @@ const flagsHead = `# Flags, environment and file
 
 <!-- Generated from the code by make docs. -->
 
-Every setting of ` + "`klatch serve`" + ` is a flag, an environment variable and a key of the YAML file that ` + "`--config`" + ` (` + "`KLATCH_CONFIG`" + `) names. The key is the flag without its dashes. A value means the same with and without quotes, but YAML needs them if it begins with a sign such as * or [. Flags override the environment, which overrides the file. An empty variable counts as unset. A SIZE is bytes, or a whole number with a unit: 512Mi, 512MiB and 512M are the same, and MB is decimal. The container image also [reads PORT](../run/deploy.md#docker).
+Every setting of ` + "`klatch serve`" + ` is a flag, an environment variable and a key of the YAML file that ` + "`--config`" + ` (` + "`KLATCH_CONFIG`" + `) names. The key is the flag without its dashes. A value means the same with and without quotes, but YAML needs them if it begins with a sign such as * or [. Flags override the environment, which overrides the file. An empty variable counts as unset. A SIZE is bytes, or a whole number with a unit: 512Mi, 512MiB and 512M are the same, and MB is decimal. The container image also [reads PORT](../run/containers.md#docker).
 
     addr: ":8080"
     registration: invite
@@ -53,7 +53,7 @@ A secret can also [come from a file](../run/security.md#secrets-in-files), which
 `
 
 func flagsPage() string {
-	page := flagsHead + "SIGHUP reloads the file, and changes these settings without a restart: " + config.LiveSettings() + ". `klatch serve --check` [checks settings](../run/monitoring.md#check-settings-before-a-restart) without starting, and `--try-sign-on` [tries single sign-on](../run/oidc.md#try-it-first).\n" +
+	page := flagsHead + "SIGHUP reloads the file, and changes these settings without a restart: " + config.LiveSettings() + ". `klatch serve --check` [checks settings](../run/monitoring.md#check-settings-before-a-restart) without starting, and `--try-sign-on` [tries single sign-on](../run/sign-in.md#try-it-first).\n" +
 		"\n| flag | environment | value in the file | default | meaning |\n| --- | --- | --- | --- | --- |\n"
 	for i := range config.Settings {
 		s := &config.Settings[i]

@@ -102,7 +102,7 @@ func openChatExport(name string) (*chatExport, error) {
 		return &chatExport{Archive: a, format: tablesFormat}, nil
 	}
 	return nil, errors.Join(errors.New("this is not a klatch export, a Slack export (a zip or folder with channels.json), DiscordChatExporter's JSON or a Mattermost bulk export "+
-		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/run/import-tables.md describes how to import an app's own tables, and docs/run/export.md describes a format to convert others to"), a.Close())
+		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/run/import-tables.md describes how to import an app's own tables, and docs/run/backup.md#export describes a format to convert others to"), a.Close())
 }
 
 // importChat brings the export of another chat into a running node.

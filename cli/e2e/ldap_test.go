@@ -67,7 +67,7 @@ func (s *ldapService) start(t *testing.T) {
 	})
 }
 
-// ldapRecipe runs the servers of docs/run/ldap.md.
+// ldapRecipe runs the servers of docs/run/sign-in.md#ldap.
 type ldapRecipe struct {
 	t          *testing.T
 	slapd, dex ldapService
@@ -81,7 +81,7 @@ func startLDAPRecipe(t *testing.T) *ldapRecipe {
 		mustSucceed(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 		return filepath.Join(dir, name)
 	}
-	page, err := os.ReadFile("../../docs/run/ldap.md")
+	page, err := os.ReadFile("../../docs/run/sign-in.md")
 	mustSucceed(t, err)
 	local := strings.NewReplacer("https://id.example.org", "http://"+r.dex.address, "127.0.0.1:5556", r.dex.address, "/var/lib/dex", dir,
 		"https://chat.example.org", chatURL, "ldap.example.org:636", r.slapd.address+"\n      insecureNoSSL: true")

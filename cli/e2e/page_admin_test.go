@@ -137,7 +137,7 @@ func TestAdminPageIsComplete(t *testing.T) {
 	commandsOf(admin.Command(), "klatch", func(path string, c *cli.Command) {
 		told := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line+" ", path+" ") })
 		if path == "klatch admin backup abandon" { // the page's lines are run, and this needs a bucket: see TestBackupBucketPointInTime
-			page, _ := os.ReadFile("../../docs/run/continuous-backup.md")
+			page, _ := os.ReadFile("../../docs/run/backup.md")
 			told = strings.Contains(string(page), path)
 		}
 		if operates(c) && !told {

@@ -190,7 +190,7 @@ func TestRetryIsVisible(t *testing.T) {
 	})
 }
 
-// TestRequestsPerMonth counts the figures of docs/run/continuous-backup.md. It does the work of one day.
+// TestRequestsPerMonth counts the figures of docs/run/backup.md#continuous-backup. It does the work of one day.
 func TestRequestsPerMonth(t *testing.T) {
 	testenv.Long(t, "simulates two days in steps of ten seconds")
 	t.Parallel()
@@ -215,7 +215,7 @@ func TestRequestsPerMonth(t *testing.T) {
 			return strings.TrimPrefix(fmt.Sprint((30*daily+5000)/10_000*10, ",000"), "0,00")
 		}
 		row := fmt.Sprintf("| %s | %s | %s | %s |", name, month(counts["PUT"].Load()), month(n.pages), month(counts["GET"].Load()))
-		if !strings.Contains(readDoc(t, "run/continuous-backup.md"), row) {
+		if !strings.Contains(readDoc(t, "run/backup.md"), row) {
 			t.Errorf("the docs lack the row %s", row)
 		}
 	}

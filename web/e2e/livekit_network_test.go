@@ -18,7 +18,7 @@ func TestLiveKitOnlyPort443(t *testing.T) {
 	lab.DropFromClient("tcp dport != 443")
 	o.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=turn.example.org -keyout turn.key -out turn.crt")
 	turn := strings.NewReplacer("/run/credentials/klatch-livekit.service", o.root, "203.0.113.8", twohosts.SecondIP).
-		Replace(o.find("../../docs/run/calls-networks.md", "(?s)```yaml\n(turn:.*?)```"))
+		Replace(o.find("../../docs/run/calls.md", "(?s)```yaml\n(turn:.*?)```"))
 	lab.startLiveKit(lab.config(twohosts.ServerIP, "--advertise-internal") + turn)
 	_, ada, bob, _ := lab.meet(chromedp.Flag("ignore-certificate-errors", true),
 		chromedp.Flag("host-resolver-rules", "MAP turn.example.org* "+twohosts.SecondIP+", MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE 198.51.100.*"))

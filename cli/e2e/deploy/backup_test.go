@@ -17,7 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 )
 
-// withBackup edits a copy of a setup as docs/run/deploy.md says. It returns that, and the Job that restores.
+// withBackup edits a copy of a setup as docs/run/containers.md says. It returns that, and the Job that restores.
 func withBackup(t *testing.T, setup, bucket string) (m, restore *manifests) {
 	dir := t.TempDir()
 	check(t, os.CopyFS(dir, os.DirFS(filepath.Join(files, "kubernetes"))))
@@ -79,7 +79,7 @@ func loseAll(box *sandbox, restore *manifests, pods ...pod) {
 	job.stop(0) // checks the exit status
 }
 
-// TestStatefulSetBackup follows the steps of docs/run/deploy.md after the loss of all volumes.
+// TestStatefulSetBackup follows the steps of docs/run/containers.md after the loss of all volumes.
 func TestStatefulSetBackup(t *testing.T) {
 	deployTool(t, "kubectl")
 	box := enterSandbox(t)

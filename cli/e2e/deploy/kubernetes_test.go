@@ -108,7 +108,7 @@ func TestStatefulSetRestarts(t *testing.T) {
 	ada.findsAll(pods[2].endpoint())
 }
 
-// TestStatefulSetScaling follows the steps of docs/run/deploy.md for scaling and for a lost volume.
+// TestStatefulSetScaling follows the steps of docs/run/containers.md for scaling and for a lost volume.
 func TestStatefulSetScaling(t *testing.T) {
 	deployTool(t, "kubectl")
 	box := enterSandbox(t)

@@ -124,7 +124,7 @@ func (m *manifests) grace() time.Duration {
 	return time.Duration(m.pod.number("terminationGracePeriodSeconds")-m.app.number("lifecycle.preStop.sleep.seconds")) * time.Second
 }
 
-// secret is the Secret klatch that docs/run/deploy.md has the operator create.
+// secret is the Secret klatch that docs/run/containers.md has the operator create.
 var secret = map[string]string{"KLATCH_CLUSTER_KEY": clusterKey, "AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret"}
 
 // spec resolves the container's arguments and environment, as the kubelet does.

@@ -20,7 +20,7 @@ type user struct {
 	posted      []string
 }
 
-// firstUser registers at url with an invitation from a node, as docs/run/deploy.md describes.
+// firstUser registers at url with an invitation from a node, as docs/run/containers.md describes.
 func firstUser(node *container, url string) *user {
 	u := &user{t: node.t}
 	_, invite, _ := strings.Cut(string(node.klatch("admin", "invite", "add", "--admin")), "#invite=")

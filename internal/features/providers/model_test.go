@@ -21,7 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-// The times of docs/run/leavers.md.
+// The times of docs/run/sign-in.md#when-people-leave.
 const (
 	every      = 2 * time.Hour
 	sweepEvery = 5 * time.Minute

@@ -1,5 +1,5 @@
 // Package takeout writes one person's data as a zip archive, with pages for people and JSON for
-// programs. docs/run/personal-data.md describes the content.
+// programs. docs/run/erasure.md#one-persons-data describes the content.
 //
 // # Guarantees
 //

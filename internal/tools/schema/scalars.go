@@ -54,7 +54,7 @@ var scalars = map[string]Schema{
 	"RoomRole": {Type: stringType, Description: "A user's role in a room; empty if they are not a member",
 		Enum: []string{"owner", "moderator", "member", ""}},
 
-	"Permission": {Type: stringType, Description: "A row of the table of who may do what; see docs/run/policy.md. Later versions may add some", Enum: permissionNames()},
+	"Permission": {Type: stringType, Description: "A row of the table of who may do what; see docs/run/admin.md#permissions. Later versions may add some", Enum: permissionNames()},
 	"LeastRank": {Type: stringType,
 		Description: "A rank, with those above it. except_newcomers includes guests. local is all but guests, unless they have used single sign-on",
 		Enum:        []string{"guest", "except_newcomers", "newcomer", "local", "member", "moderator", "admin", "nobody"}},

@@ -1,4 +1,4 @@
-# Three nodes behind HAProxy on port 8080. See docs/run/deploy.md.
+# Three nodes behind HAProxy on port 8080. See docs/run/containers.md.
 name: klatch-cluster
 
 x-hardened: &hardened

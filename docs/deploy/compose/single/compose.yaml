@@ -1,4 +1,4 @@
-# One node on port 8080. See docs/run/deploy.md.
+# One node on port 8080. See docs/run/containers.md.
 name: klatch
 
 services:

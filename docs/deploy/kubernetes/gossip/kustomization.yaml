@@ -1,4 +1,4 @@
-# Three nodes with a volume each, which replicate among themselves. See docs/run/deploy.md.
+# Three nodes with a volume each, which replicate among themselves. See docs/run/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -3,7 +3,7 @@ kind: StatefulSet
 metadata:
   name: klatch
 spec:
-  replicas: 3 # three to seven; docs/run/deploy.md has the steps for scaling down
+  replicas: 3 # three to seven; docs/run/containers.md has the steps for scaling down
   serviceName: klatch-peers
   podManagementPolicy: Parallel # in a new cluster no pod is ready until all three run
   minReadySeconds: 10

@@ -1,4 +1,4 @@
-# Stateless nodes on NATS JetStream and a bucket, with an autoscaler. See docs/run/deploy.md.
+# Stateless nodes on NATS JetStream and a bucket, with an autoscaler. See docs/run/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

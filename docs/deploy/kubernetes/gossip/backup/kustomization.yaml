@@ -1,4 +1,4 @@
-# Makes klatch-0 run the continuous backup. See docs/run/deploy.md.
+# Makes klatch-0 run the continuous backup. See docs/run/containers.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 

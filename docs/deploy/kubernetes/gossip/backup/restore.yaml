@@ -1,4 +1,4 @@
-# Restores the continuous backup into a new volume for klatch-0. See docs/run/deploy.md.
+# Restores the continuous backup into a new volume for klatch-0. See docs/run/containers.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

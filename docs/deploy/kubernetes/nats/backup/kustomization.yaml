@@ -1,4 +1,4 @@
-# Adds a node that runs the continuous backup, and serves no clients. See docs/run/deploy.md.
+# Adds a node that runs the continuous backup, and serves no clients. See docs/run/containers.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 
