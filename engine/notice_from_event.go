@@ -311,7 +311,7 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 				n.URL = EmojiURL(p.Key, version)
 			}
 			return []delivery{{user: allUsers, notice: n}}, err
-		case RecordRoomData, RecordRoomRule:
+		case RecordRoomData, RecordRoomRule, RecordPublication:
 			if p.Type == RecordRoomRule && p.Key == RuleAny {
 				return nil, nil
 			}

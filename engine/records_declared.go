@@ -16,7 +16,7 @@ var OwnRecords = lifecycle.List(
 	AccountSubjects, SessionEnds, SoleSessions, tokenLifetimes, revokedExpiries, nameSources, guestFlags, moderatorFlags, Probations, Suspensions, IdentityLinks,
 	RoomKeys, RoomSuccessors, DerivedNames, adminNames, tenures, roomData, Introductions,
 	SelfService, mentionTotals,
-	RoomRules, RoomBans, slowPosts, slowEdits, Settings, Modes, EmojiVersions,
+	RoomRules, RoomBans, Publications, slowPosts, slowEdits, Settings, Modes, EmojiVersions,
 	messageData, openStreams, StreamStops, takeovers, threadFollows, threadMarkers, RoomMarks,
 	NewcomerIndex, RunningWaits, FirstPosts, NewcomerWaits, NewcomerPauses,
 	auditLog, auditTexts, auditRefills, consumerRecords, importEnds,

@@ -168,6 +168,8 @@ type Store interface {
 	LiveRepliesFor(users []ID, room, root ID, yield func(Reply) bool) error
 	// ThreadsIn lists the roots in a room that have or had replies.
 	ThreadsIn(room ID) ([]ID, error)
+	// ThreadsAfter lists at most limit of those, in order, after a given one.
+	ThreadsAfter(room, after ID, limit int) ([]ID, error)
 	// ThreadsOf lists at least the roots that a user wrote, has followed or is Involved in.
 	ThreadsOf(user, room ID) ([]ID, error)
 	// ThreadUsers is the reverse of ThreadsOf.

@@ -41,6 +41,10 @@ type Room struct {
 	SlowMode     int  `json:"slow_mode_s,omitempty" schema:"minimum=1,maximum=21600"` // how many seconds a member must wait between posts
 	Moderated    bool `json:"-"`                                                      // it has or had a rule or a ban
 
+	// PublishedFrom is set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages
+	// with a greater id may be there, at public/ROOM/messages/ID.
+	PublishedFrom ID `json:"published_from,omitzero"`
+
 	Avatar string `json:"avatar,omitempty" schema:"Avatar"` // the URL of a small image, relative to the server's; it changes with the image
 
 	Data AppData `json:"data,omitzero"` // what an app has attached: any JSON value

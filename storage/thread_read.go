@@ -36,6 +36,22 @@ func (s *Store) ThreadsIn(room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadCount, room))
 }
 
+// ThreadsAfter implements engine.Store.
+func (s *Store) ThreadsAfter(room, after engine.ID, limit int) ([]engine.ID, error) {
+	if !s.threadRooms.has(room, hasReplies) {
+		return nil, nil
+	}
+	it, err := s.iter(threadPrefix(threadCount, room))
+	if err != nil {
+		return nil, err
+	}
+	var roots []engine.ID
+	for ok := it.SeekGE(threadKey(threadCount, room, nextID(after))); ok && len(roots) < limit; ok = it.Next() {
+		roots = append(roots, lastID(it.Key()))
+	}
+	return roots, done(it, nil)
+}
+
 // ThreadsOf implements engine.Store.
 func (s *Store) ThreadsOf(user, room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadOfUser, user, room))

@@ -15,10 +15,10 @@ import (
 // AboutAmended.
 const aboutChangedData engine.SubjectKind = 'j'
 
-// dataChanged invalidates what a record of app data or of a room's rules changes.
+// dataChanged invalidates what a record of app data, or of a room's rules or publication, changes.
 func (t *Tx) dataChanged(e *engine.Event, p *engine.RecordSet) error {
 	switch {
-	case p.Type == engine.RecordRoomData || p.Type == engine.RecordRoomRule:
+	case p.Type == engine.RecordRoomData || p.Type == engine.RecordRoomRule || p.Type == engine.RecordPublication:
 		t.invalidate(engine.About(engine.AboutRoom, e.Room, engine.ID{}))
 		t.invalidate(publicTag)
 	case p.Type == engine.RecordMessageData && !p.Message.IsZero():
@@ -48,6 +48,22 @@ func readRoomRules(g getter, room *engine.Room) (err error) {
 		room.Announcement, room.SlowMode = rule(engine.RuleAnnouncement) > 0, rule(engine.RuleSlowMode)
 	}
 	return err
+}
+
+// readPublishedFrom returns engine.Room.PublishedFrom. A malformed record counts as none.
+func readPublishedFrom(g getter, id engine.ID, room *roomRecord) (engine.ID, error) {
+	if room.Private.Value || room.Direct.Value {
+		return engine.ID{}, nil
+	}
+	r, err := readRecord(g, id, engine.RecordSet{Type: engine.RecordPublication})
+	if err != nil {
+		return engine.ID{}, ignoreNotFound(err)
+	}
+	var p engine.Publication
+	if json.Unmarshal([]byte(r.Value), &p) != nil || room.Private.Version.Compare(p.Since) >= 0 {
+		return engine.ID{}, nil
+	}
+	return p.From(), nil
 }
 
 // dataOf returns the value of a record; nil for null, and for what is not JSON, which an import may

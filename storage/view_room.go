@@ -71,6 +71,10 @@ func readRoom(g getter, id engine.ID) (engine.Room, error) {
 	if err := readRoomRules(g, &out); err != nil {
 		return out, err
 	}
+	out.PublishedFrom, err = readPublishedFrom(g, id, r)
+	if err != nil {
+		return out, err
+	}
 	v, err := g.get(idKey(kindMembers, id))
 	if err != nil {
 		return out, err

@@ -36,6 +36,9 @@ type Room struct {
 	Avatar       string `json:"avatar"`       // like User.Avatar
 	Data         any    `json:"data"`         // what an app has attached, decoded
 
+	// PublishedFrom is set if anybody can read the room on the web. Messages with a greater ID may be there.
+	PublishedFrom string `json:"published_from"`
+
 	// ByMarker has the counts of all messages after LastRead; nil if those are Unread and Mentions.
 	ByMarker *struct {
 		Unread   int `json:"unread"`

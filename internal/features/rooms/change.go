@@ -124,6 +124,15 @@ func ChangeRoom(e *engine.Engine, b *engine.Batch, user engine.ID, r engine.Room
 		}
 		c.Name = &name
 	}
+	if c.Private != nil && !*c.Private {
+		present, err := b.Tx.Room(r.ID)
+		if err != nil {
+			return err
+		}
+		if !present.PublishedFrom.IsZero() { // it is public, and setting that again would end its publication
+			c.Private = nil
+		}
+	}
 	opens := r.Private && c.Private != nil && !*c.Private // its name becomes a public one
 	if c.Name != nil || opens {
 		if err := nameAvailable(e, b.Tx, user, name, r.ID); err != nil {
