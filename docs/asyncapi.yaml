@@ -1795,6 +1795,7 @@ components:
           members: {type: integer, minimum: 0}
           name: {type: string, description: Like a username; empty for direct rooms}
           private: {type: boolean}
+          published_from: {$ref: '#/components/schemas/Id', description: 'Set if anybody can read the room on the web, at public/ROOM/ below the server''s URL. Messages with a greater id may be there, at public/ROOM/messages/ID'}
           slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
@@ -1840,6 +1841,7 @@ components:
           members: {type: integer, minimum: 0}
           name: {type: string, description: Like a username; empty for direct rooms}
           private: {type: boolean}
+          published_from: {$ref: '#/components/schemas/Id', description: 'Set if anybody can read the room on the web, at public/ROOM/ below the server''s URL. Messages with a greater id may be there, at public/ROOM/messages/ID'}
           slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
@@ -2407,6 +2409,7 @@ components:
         mentions: {type: integer, description: 100 means that many or more, minimum: 0, maximum: 100}
         name: {type: string, description: Like a username; empty for direct rooms}
         private: {type: boolean}
+        published_from: {$ref: '#/components/schemas/Id', description: 'Set if anybody can read the room on the web, at public/ROOM/ below the server''s URL. Messages with a greater id may be there, at public/ROOM/messages/ID'}
         role: {$ref: '#/components/schemas/RoomRole', description: Empty for users who are not members}
         slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
         title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}

@@ -15,7 +15,7 @@ func roomCommand() *cli.Command {
 		roomAddCommand(), declared("list"), roomShowCommand(), declared("members"), roomRoleCommand(), roomRenameCommand(),
 		archiving("archive", "make a room read-only", true, "is archived"),
 		archiving("unarchive", "allow writing in an archived room again", false, "is no longer archived"),
-		roomDefaultCommand(), declared("hold"), declared("release"), roomDeleteCommand())
+		roomDefaultCommand(), declared("publish"), declared("unpublish"), declared("published"), declared("hold"), declared("release"), roomDeleteCommand())
 }
 
 // adminRoom is a room with what administrators see.

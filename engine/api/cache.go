@@ -40,6 +40,7 @@ type cacheEntry struct {
 	links  string
 	stored time.Time
 	marks  []engine.Mark
+	page   *publishedPage // shares body and marks
 }
 
 const (

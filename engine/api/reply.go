@@ -24,6 +24,8 @@ type reply struct {
 	// Only for a GET:
 	json   []byte        // the encoded body, instead of body
 	reused bool          // json is from buffers.Get, and nobody shares it
+	kind   []string      // the Content-Type, if that is not JSON
+	digest string        // of json, if the route has kept it
 	source source        // "": the route uses no cache
 	age    time.Duration // of a whole response from the cache
 }
@@ -107,7 +109,10 @@ var sources = map[source][]string{hit: {string(hit)}, miss: {string(miss)}, bypa
 func (s *server) sendRead(w http.ResponseWriter, r *http.Request, f *fields, a reply) {
 	a.encode()
 	coding := chooseCoding(r.Header["Accept-Encoding"], len(a.json))
-	etag := s.etag(a.json, coding)
+	if a.digest == "" {
+		a.digest = s.validators.Of(a.json)
+	}
+	etag := etagOf(a.digest, coding)
 	h := w.Header()
 	h["Cache-Control"] = f.cacheControl
 	h["Vary"] = f.vary
@@ -140,6 +145,9 @@ func (s *server) sendRead(w http.ResponseWriter, r *http.Request, f *fields, a r
 		}
 	}
 	h["Content-Type"] = jsonType
+	if a.kind != nil {
+		h["Content-Type"] = a.kind
+	}
 	h["Content-Length"] = []string{strconv.Itoa(len(body))}
 	w.WriteHeader(http.StatusOK)
 	if r.Method != http.MethodHead {
@@ -150,11 +158,11 @@ func (s *server) sendRead(w http.ResponseWriter, r *http.Request, f *fields, a r
 	a.release()
 }
 
-// etag returns the ETag of a body in a coding. A strong validator belongs to one representation, so it
+// etagOf returns the ETag of a body's digest in a coding. A strong validator belongs to one representation, so it
 // includes the coding.
-func (s *server) etag(body []byte, coding string) string {
+func etagOf(digest, coding string) string {
 	if coding == "" {
-		return `"` + s.validators.Of(body) + `"`
+		return `"` + digest + `"`
 	}
-	return `"` + s.validators.Of(body) + "." + coding + `"`
+	return `"` + digest + "." + coding + `"`
 }

@@ -236,6 +236,10 @@ func (s *server) serveOther(w http.ResponseWriter, r *http.Request) {
 		s.serveAsset(w, r, a)
 		return
 	}
+	if s.publishes(r) {
+		s.servePublished(w, r)
+		return
+	}
 	s.refuse(w, r, s.operations)
 }
 

@@ -38,6 +38,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/problems"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/features/providers"
+	"github.com/klatch-chat/klatch/internal/features/publish"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/features/recovery"
 	"github.com/klatch-chat/klatch/internal/features/references"
@@ -81,6 +82,7 @@ var All = append(basic,
 	permissions.Feature,
 	userimport.Feature,
 	roomrestore.Feature,
+	publish.Feature,
 	formernames.Feature,
 	saved.Feature,
 	later.Feature,

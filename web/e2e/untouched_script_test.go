@@ -134,6 +134,7 @@ func (s *scene) roomStories() []story {
 		{ada.does("setRoomRules", jsonBody{"members_manage": true}, room), ada.does("adminSetRoomRules", jsonBody{"announcement": true}, room)},
 		{ada.does("setRoomRetention", keep(30), room), ada.does("adminSetRoomRetention", keep(20), room)},
 		{ada.does("adminSetRetention", keep(90))},
+		{ada.does("adminPublishRoom", jsonBody{}, room), ada.does("adminUnpublishRoom", nil, room)},
 		{ada.does("updateRoom", jsonBody{"name": "mate"}, renamed), ada.does("deleteRoom", nil, renamed)},
 		{ada.does("adminChangeRoom", jsonBody{"archived": true}, archived), ada.does("adminDeleteRoom", nil, archived)},
 		{bob.does("joinRoom", nil, joined), bob.does("leaveRoom", nil, joined)},

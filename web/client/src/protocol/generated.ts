@@ -231,6 +231,8 @@ export interface AdminRoom {
   key?: string;
   /** The usernames of a direct room's participants, including those who have left it */
   people?: string[];
+  /** Set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages with a greater id may be there, at public/ROOM/messages/ID */
+  published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
@@ -1451,6 +1453,8 @@ export interface InboxEntry {
   partner?: Member;
   /** The newest message that the partner has read */
   partner_read?: string;
+  /** Set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages with a greater id may be there, at public/ROOM/messages/ID */
+  published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
@@ -2772,6 +2776,30 @@ export interface ProviderMoveList {
   next: null;
 }
 
+/** A room that anybody can read on the web */
+export interface Publication {
+  room: string;
+  name: string;
+  /** When it was published */
+  since: string;
+  /** Messages from before that time are published too */
+  earlier: boolean;
+  /** The URL of its page, relative to the server's */
+  path: string;
+}
+
+/** Says which messages of a room to publish. A room that is published already keeps its start */
+export interface PublicationChoice {
+  /** Adds the whole history: also what has been imported, and what was written while the room was private or unpublished */
+  earlier?: boolean;
+}
+
+/** A page of the published rooms */
+export interface PublicationList {
+  items: Publication[];
+  next: string | null;
+}
+
 /** A selection of messages to delete, which must match every given field. At least one of user, room, after and before is required */
 export interface Purge {
   /** Posted at or after this */
@@ -3146,6 +3174,8 @@ export interface Room {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
+  /** Set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages with a greater id may be there, at public/ROOM/messages/ID */
+  published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
@@ -3858,6 +3888,8 @@ export interface ServerRoomCreated {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
+  /** Set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages with a greater id may be there, at public/ROOM/messages/ID */
+  published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
@@ -3906,6 +3938,8 @@ export interface ServerRoomUpdated {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
+  /** Set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages with a greater id may be there, at public/ROOM/messages/ID */
+  published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */

@@ -1,0 +1,30 @@
+// Package publish shows chosen rooms to the web: as pages without script, Atom feeds and sitemaps. It is the
+// only exception to I9.
+//
+// # Guarantees
+//
+//   - One function, view.shows, decides whether a message is public. Pages, quotations, counts, titles, feeds,
+//     sitemaps and files all ask it.
+//   - A response names all that it was derived from, as marks and a time. A cache that honours both never serves
+//     what a new read would not, so every change takes effect with the next request.
+//   - A publication ends permanently when the room is made private, also by a concurrent write or an older
+//     release (engine/rooms_published.go). A restored copy of a room is not published.
+//   - Addresses consist of IDs and dates, so they outlast renames. A later page starts at a message's ID, and
+//     stays valid when that message is deleted.
+//   - A page examines a bounded number of messages. A sitemap costs a few seeks for each address in it, and
+//     only after its room has changed.
+//
+// # Data flow
+//
+//	operations.go -> engine.Publications and the list in rooms.go -> engine.Room.PublishedFrom, for clients
+//	engine/api, which limits, catches up and caches -> routes.go -> pages.go, feed.go, sitemap.go, files.go
+//	-> view.go, which reads the store, and package document, which writes HTML
+//
+// # Rejected alternatives
+//
+// An anonymous session for the web client: crawlers run no script, and every route would need a rule for it.
+// Writing files for a web server: each deletion would have to find its copies. Numbered pages: a deletion would
+// move every later message, and the last page would cost a scan of the day. An index of the published messages:
+// every post would pay for it, and the end of a newcomer's wait is no write. Showing the messages of deleted
+// accounts: the deletion ends a newcomer's probation, so a spammer could publish their own posts.
+package publish

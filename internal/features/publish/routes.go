@@ -1,0 +1,234 @@
+package publish
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/document"
+)
+
+// The paths, below the server's:
+//
+//	robots.txt, sitemap.xml
+//	public/                             the rooms
+//	public/logo, public/sitemap.xml
+//	public/ROOM/, public/ROOM/2027      the days of the latest year, or of another
+//	public/ROOM/2027-01-06              a day; ?from=ID is a later page
+//	public/ROOM/threads/ROOT            a thread, paged in the same way
+//	public/ROOM/messages/ID             redirects to the message on its page
+//	public/ROOM/feed.atom, sitemap-days-2027.xml, sitemap-threads-0.xml
+//	public/ROOM/files/ID/PLACE/NAME, previews/ID/PLACE, emoji/ID/NAME
+const (
+	robotsPath       = "robots.txt"
+	sitemapPath      = "sitemap.xml"
+	indexPath        = "public/"
+	logoPath         = indexPath + "logo"
+	roomsSitemapPath = indexPath + "sitemap.xml"
+
+	feedName       = "feed.atom"
+	daysSitemap    = "sitemap-days-"
+	threadsSitemap = "sitemap-threads-"
+)
+
+func roomPath(room engine.ID) string { return indexPath + room.String() + "/" }
+
+func dayPath(room engine.ID, day time.Time) string {
+	return roomPath(room) + day.Format(time.DateOnly)
+}
+
+func threadPath(room, root engine.ID) string { return roomPath(room) + "threads/" + root.String() }
+
+func messagePath(room, id engine.ID) string { return roomPath(room) + "messages/" + id.String() }
+
+// startingAt returns the path of a page that starts at a message, or of the first page if that is zero.
+func startingAt(path string, from engine.ID) string {
+	if from.IsZero() {
+		return path
+	}
+	return path + "?from=" + from.String()
+}
+
+// Serves reports whether the path of a request belongs to this package.
+func Serves(path string) bool {
+	return strings.HasPrefix(path, "/"+indexPath) || path == "/public" || path == "/"+robotsPath || path == "/"+sitemapPath
+}
+
+// Request is all that a response depends on, besides the store.
+type Request struct {
+	Path     string // for which Serves is true
+	From     string // the parameter of the query
+	Language string // from document.ChooseLanguage
+	// Site is the server's URL, without a slash at the end. Links in pages do without it.
+	Site string
+	// Canonical says that the operator has set Site, so that pages may name it.
+	Canonical bool
+}
+
+// Response is a body, a redirect or a file.
+type Response struct {
+	Status      int
+	Body        []byte
+	ContentType string
+	Policy      string // the Content-Security-Policy of a page
+	Location    string // relative
+	File        *File
+
+	Validity // only of a Body with the status 200
+}
+
+// responder makes one response.
+type responder struct {
+	Request
+	e     *engine.Engine
+	words *document.Words
+	valid *Validity
+	up    string // leads from the request's path to the server's
+}
+
+// Respond responds to an anonymous GET. Whatever is not published has the same response with the status 404.
+func Respond(e *engine.Engine, request Request) (*Response, error) {
+	path := request.Path[1:]
+	r := &responder{
+		Request: request, e: e, words: document.WordsIn(request.Language),
+		valid: new(Validity), up: strings.Repeat("../", strings.Count(path, "/")),
+	}
+	response, err := r.route(path)
+	if errors.Is(err, engine.ErrNotFound) {
+		return r.notFoundPage()
+	}
+	if err != nil {
+		return nil, err
+	}
+	response.Validity = *r.valid
+	return response, nil
+}
+
+func (r *responder) route(path string) (*Response, error) {
+	switch path {
+	case robotsPath:
+		return r.robots()
+	case sitemapPath:
+		return r.sitemapIndex()
+	case roomsSitemapPath:
+		return r.roomsSitemap()
+	case "public":
+		return r.redirect(indexPath), nil
+	case indexPath:
+		return r.indexPage()
+	case logoPath:
+		return r.logo()
+	}
+	name, rest, hasSlash := strings.Cut(strings.TrimPrefix(path, indexPath), "/")
+	room, err := parseID(name)
+	if err != nil {
+		return nil, err
+	}
+	v, err := openView(r.e, room, r.valid)
+	if err != nil {
+		return nil, err
+	}
+	if !hasSlash {
+		return r.redirect(roomPath(room)), nil
+	}
+	if kind, rest, found := strings.Cut(rest, "/"); found {
+		return r.routeMessage(v, kind, rest)
+	}
+	return r.routeRoom(v, rest)
+}
+
+// routeRoom serves a name in a room's folder.
+func (r *responder) routeRoom(v *view, name string) (*Response, error) {
+	switch name {
+	case "":
+		return r.roomPage(v, 0)
+	case feedName:
+		return r.feed(v)
+	}
+	if year, ok := numberIn(name, "", ""); ok && year > 0 {
+		return r.roomPage(v, year)
+	}
+	if year, ok := numberIn(name, daysSitemap, ".xml"); ok {
+		return r.daysSitemap(v, year)
+	}
+	if n, ok := numberIn(name, threadsSitemap, ".xml"); ok {
+		return r.threadsSitemap(v, n)
+	}
+	day, err := time.Parse(time.DateOnly, name)
+	if err != nil {
+		return nil, engine.ErrNotFound
+	}
+	from, err := r.from()
+	if err != nil {
+		return nil, err
+	}
+	return r.dayPage(v, day, from)
+}
+
+// routeMessage serves the paths that name a message.
+func (r *responder) routeMessage(v *view, kind, path string) (*Response, error) {
+	name, rest, hasRest := strings.Cut(path, "/")
+	id, err := parseID(name)
+	if err != nil {
+		return nil, err
+	}
+	if kind == "threads" && !hasRest {
+		from, err := r.from()
+		if err != nil {
+			return nil, err
+		}
+		return r.threadPage(v, id, from)
+	}
+
+	m, err := v.message(id)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case kind == "messages" && !hasRest:
+		return r.permalink(v, &m)
+	case kind == "files":
+		return attachment(&m, rest)
+	case kind == "previews":
+		return preview(&m, rest)
+	case kind == "emoji":
+		return r.emoji(&m, rest)
+	}
+	return nil, engine.ErrNotFound
+}
+
+// from returns where the requested page starts; zero for the first.
+func (r *responder) from() (engine.ID, error) {
+	if r.From == "" {
+		return engine.ID{}, nil
+	}
+	return parseID(r.From)
+}
+
+func parseID(text string) (engine.ID, error) {
+	id, err := engine.ParseID(text)
+	if err != nil || id.IsZero() {
+		return engine.ID{}, engine.ErrNotFound
+	}
+	return id, nil
+}
+
+// numberIn returns the number between a prefix and a suffix, if it is written in the usual way.
+func numberIn(name, prefix, suffix string) (int, bool) {
+	n, err := strconv.ParseUint(strings.TrimSuffix(strings.TrimPrefix(name, prefix), suffix), 10, 16)
+	return int(n), err == nil && name == prefix+strconv.Itoa(int(n))+suffix
+}
+
+// link returns a path as the requested page refers to it. Links are relative, so that they work behind a
+// proxy that removes a base path.
+func (r *responder) link(path string) string { return cmp.Or(r.up+path, "./") }
+
+func (r *responder) absolute(path string) string { return r.Site + "/" + path }
+
+func (r *responder) redirect(path string) *Response {
+	return &Response{Status: http.StatusFound, Location: r.link(path)}
+}

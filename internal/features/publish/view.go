@@ -1,0 +1,197 @@
+package publish
+
+import (
+	"errors"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Validity says how long something that was read stays true.
+type Validity struct {
+	Marks engine.Marks
+	Until time.Time // zero: only a write can end it
+}
+
+// Holds reports whether a new read would give the same result.
+func (v *Validity) Holds(e *engine.Engine) bool {
+	return e.Store().Fresh(v.Marks...) && (v.Until.IsZero() || e.Now().Before(v.Until))
+}
+
+func (v *Validity) endBy(t time.Time) {
+	if !t.IsZero() && (v.Until.IsZero() || t.Before(v.Until)) {
+		v.Until = t
+	}
+}
+
+func (v *Validity) include(other *Validity) {
+	v.Marks = append(v.Marks, other.Marks...)
+	v.endBy(other.Until)
+}
+
+// view reads the public part of one room for one response, and notes what that depends on.
+type view struct {
+	e           *engine.Engine
+	valid       *Validity
+	room        engine.Room
+	publication engine.Publication
+	newest      engine.Mark        // changes with each post, so only reads that reach the room's end depend on it
+	authors     map[engine.ID]bool // whether their messages show
+}
+
+// openView returns the view of a room. If that is not published, the error matches engine.ErrNotFound.
+func openView(e *engine.Engine, id engine.ID, valid *Validity) (*view, error) {
+	valid.Marks.Add(e, engine.About(engine.AboutRoom, id, engine.ID{}))
+	valid.Marks.Add(e, engine.About(engine.AboutAmended, id, engine.ID{}))
+	valid.Marks.Add(e, engine.NewcomerWaits.Subject())
+	newest := e.Store().Mark(engine.About(engine.AboutContent, id, engine.ID{}))
+
+	room, err := publishedRoom(e.Store(), id)
+	if err != nil {
+		return nil, err
+	}
+	p, found, err := engine.Publications.GetOf(e.Store(), id, "")
+	if err != nil {
+		return nil, err
+	}
+	if !found || e.AppMode() {
+		return nil, engine.ErrNotFound
+	}
+	return &view{e: e, valid: valid, room: room, publication: p, newest: newest, authors: map[engine.ID]bool{}}, nil
+}
+
+// shows reports whether a message is public. Event lines are not, because they say who is a member.
+func (v *view) shows(m *engine.Message) (bool, error) {
+	if m.Deleted || m.Event != "" || m.Stream == engine.StreamOpen {
+		return false, nil
+	}
+	return v.showsPost(m.ID, m.User)
+}
+
+// showsPost is the part of shows that needs no more than an index has.
+func (v *view) showsPost(id, author engine.ID) (bool, error) {
+	if !v.publication.Covers(id) {
+		return false, nil
+	}
+	shown, known := v.authors[author]
+	if known {
+		return shown, nil
+	}
+	shown, err := v.showsAuthor(author)
+	if err != nil {
+		return false, err
+	}
+	v.authors[author] = shown
+	return shown, nil
+}
+
+func (v *view) showsAuthor(user engine.ID) (bool, error) {
+	v.valid.Marks.Add(v.e, engine.About(engine.AboutUser, user, engine.ID{}))
+	v.valid.Marks.Add(v.e, engine.AboutRecordType(user, engine.Probations.Name))
+	now := v.e.Now()
+
+	// The probation comes first, because a deletion in between would remove it.
+	probation, err := v.e.ProbationOf(v.e.Store(), user)
+	if err != nil {
+		return false, engine.IgnoreNotFound(err)
+	}
+	if probation.Active {
+		v.valid.endBy(now.Add(probation.Left))
+		return false, nil
+	}
+	if _, err := v.e.Store().User(user); err != nil { // it may be on its way from another node
+		return false, engine.IgnoreNotFound(err)
+	}
+	standing, err := v.e.Store().Standing(user)
+	if err != nil {
+		return false, err
+	}
+	return !standing.Deleted, nil
+}
+
+// message returns a message. If it is not public, the error matches engine.ErrNotFound.
+func (v *view) message(id engine.ID) (engine.Message, error) {
+	m, err := v.e.Store().Message(v.room.ID, id, engine.ID{})
+	if err != nil {
+		return engine.Message{}, err
+	}
+	shown, err := v.shows(&m)
+	if err != nil {
+		return engine.Message{}, err
+	}
+	if !shown {
+		return engine.Message{}, engine.ErrNotFound
+	}
+	return m, nil
+}
+
+func (v *view) showsID(id engine.ID) (bool, error) {
+	_, err := v.message(id)
+	return err == nil, engine.IgnoreNotFound(err)
+}
+
+// showsOnDay reports whether a message is on its day's page. A reply that belongs only to its thread is there if
+// its root is not public, because no link would lead to it otherwise.
+func (v *view) showsOnDay(m *engine.Message) (bool, error) {
+	shown, err := v.shows(m)
+	if err != nil || !shown || !m.ThreadOnly {
+		return shown, err
+	}
+	rootShown, err := v.showsID(m.ReplyTo)
+	if err != nil {
+		return false, err
+	}
+	return !rootShown, nil
+}
+
+// countReplies counts the public replies to a message, up to a limit, and returns the time of the last.
+func (v *view) countReplies(root engine.ID, limit int) (n int, last time.Time, err error) {
+	var failure error
+	err = v.e.Store().LiveReplies(v.room.ID, root, func(r engine.Reply) bool {
+		if r.ID.Compare(v.publication.From()) < 0 {
+			return false
+		}
+		var shown bool
+		shown, failure = v.showsPost(r.ID, r.User)
+		if shown && n == 0 { // the newest replies may be open streams
+			shown, failure = v.showsID(r.ID)
+			last = r.ID.Time().Std()
+		}
+		if shown {
+			n++
+		}
+		return failure == nil && n < limit
+	})
+	if err := errors.Join(err, failure); err != nil {
+		return 0, time.Time{}, err
+	}
+	return n, last, nil
+}
+
+// shared returns a list that is costly to make, from the store's cache. All languages and hosts use the same.
+func shared[T any](v *view, name string, build func(*view) ([]T, error)) ([]T, error) {
+	type part struct {
+		items []T
+		valid Validity
+	}
+	const itemBytes, markBytes = 32, 16
+	key := []byte("published " + name + " " + v.room.ID.String())
+	usable := func(p *part) bool { return p.valid.Holds(v.e) }
+	p, err := engine.Part(v.e, key, usable, func(*engine.Marks) (*part, int, error) {
+		p := new(part)
+		own, err := openView(v.e, v.room.ID, &p.valid)
+		if err != nil {
+			return nil, 0, err
+		}
+		p.items, err = build(own)
+		if err != nil {
+			return nil, 0, err
+		}
+		return p, len(p.items)*itemBytes + len(p.valid.Marks)*markBytes, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	v.valid.include(&p.valid)
+	return p.items, nil
+}
