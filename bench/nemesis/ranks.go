@@ -17,6 +17,7 @@ type staff struct {
 	fleet                *fleet
 	rec                  *recorder
 	chief, deputy, rival user // the first is an administrator
+	gazette              publication
 
 	appointed atomic.Bool // the next partition changes roles
 
@@ -43,6 +44,12 @@ func openStaff(ctx context.Context, f *fleet, rec *recorder) (*staff, error) {
 	if _, err := f.nodes[0].command(ctx, "admin", "user", "role", s.chief.name, "admin"); err != nil {
 		return nil, err
 	}
+	var room struct{ ID string }
+	create := request{method: http.MethodPost, path: "/rooms", token: s.chief.token, body: map[string]string{"name": "gazette"}}
+	if _, err := f.nodes[0].must(ctx, create, &room); err != nil {
+		return nil, err
+	}
+	s.gazette = publication{staff: s, room: room.ID}
 	return s, nil
 }
 
@@ -84,6 +91,9 @@ func (s *staff) appoint(ctx context.Context) error {
 			return fmt.Errorf("wait for the new moderator: %w", err)
 		}
 	}
+	if err := s.gazette.prepare(ctx); err != nil {
+		return fmt.Errorf("publish a room: %w", err)
+	}
 	s.appointed.Store(true)
 	return nil
 }
@@ -106,6 +116,7 @@ func (s *staff) change(ctx context.Context, f Fault) {
 	writes.Go(func() { _ = s.set(ctx, victim, &s.rival, "role", roles[s.partitions%3]) })
 	writes.Go(func() { _ = s.set(ctx, other, &s.rival, "role", roles[(s.partitions+2)%3]) })
 	writes.Go(func() { _ = s.set(ctx, victim, &s.deputy, "display_name", fmt.Sprint("Deputy ", s.partitions)) })
+	writes.Go(func() { s.gazette.dispute(ctx, victim, other) })
 
 	s.demoted = s.set(ctx, other, &s.deputy, "role", "user") == nil
 	if !s.demoted {
@@ -123,6 +134,7 @@ func (s *staff) check(ctx context.Context) string {
 		return ""
 	}
 	s.changed = false
+	s.gazette.verify(ctx)
 	waiting, cancel := context.WithTimeout(ctx, 15*time.Second) // a write with an unknown outcome may still arrive
 	defer cancel()
 	var deputy, rival string
@@ -141,7 +153,8 @@ func (s *staff) check(ctx context.Context) string {
 	case s.demoted && deputy != "user":
 		s.wrong("after partition %d, a moderator whose demotion was acknowledged has the role %s", s.partitions, deputy)
 	}
-	return fmt.Sprintf("roles changed in the partition: the deputy is %s (demotion acknowledged: %v), the rival %s", deputy, s.demoted, rival)
+	return fmt.Sprintf("roles changed in the partition: the deputy is %s (demotion acknowledged: %v), the rival %s; a published room was made private: %v",
+		deputy, s.demoted, rival, s.gazette.hidden)
 }
 
 // agreedRole returns a user's role, if every node shows the same one and enforces it.

@@ -30,12 +30,12 @@ type request struct {
 func (s *scope) resolve(st step) (request, string, error) {
 	rt, known := s.catalog.routes[st.name]
 	args := st.args
-	if st.name == http.MethodPost && len(args) == 1 {
+	if (st.name == http.MethodPost || st.name == http.MethodGet) && len(args) == 1 {
 		path, err := s.expand(args[0])
 		if err != nil {
 			return request{}, "", err
 		}
-		rt = route{method: http.MethodPost, path: path}
+		rt = route{method: st.name, path: path}
 		args = nil
 	} else if !known {
 		return request{}, "", fmt.Errorf("there is no operation %s", st.name)

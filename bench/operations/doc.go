@@ -26,7 +26,7 @@
 // A line without indentation is a row, and is the call that is timed. It is one of these steps:
 //
 //	WHO OPERATION [NAME=VALUE...] [BODY]   REST, by the ID in OpenAPI
-//	WHO POST PATH [BODY]                   a route that OpenAPI lacks
+//	WHO GET|POST PATH [BODY]               a route that OpenAPI lacks
 //	WHO frame TYPE [JSON]                  WebSocket
 //	klatch COMMAND [ARGUMENT...]
 //

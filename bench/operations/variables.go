@@ -12,6 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/bench"
 	"github.com/klatch-chat/klatch/bench/company"
 	"github.com/klatch-chat/klatch/bench/company/seed"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 )
 
@@ -34,6 +35,8 @@ func lastingVariables(r *company.Roster, site string) map[string]string {
 		"room": hall.ID, "old": hall.Older[0], "newest": hall.Last, "thread": thread.Root, "reply": thread.Reply,
 		"cursor": r.Cursor, "aside": r.Rooms[len(r.Rooms)-1].ID,
 	}
+	old, _ := engine.ParseID(hall.Older[0]) // the server has made it
+	v["day"] = old.Time().Std().Format(time.DateOnly)
 	for name, person := range map[string]int{"ann": seed.Regular, "root": 4, "bob": 5, "bystander": len(r.People) - 1} {
 		setPerson(v, name, r.People[person])
 	}
