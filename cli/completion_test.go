@@ -12,7 +12,7 @@ func TestComplete(t *testing.T) {
 	for _, test := range []struct{ line, want string }{
 		{"", "admin bench cluster completion health man serve version"},
 		{"ser", "serve"},
-		{"admin user re", "recover rename revoke"},
+		{"admin user re", "recover release rename revoke"},
 		{"admin --json user ren", "rename"},
 		{"admin user add ada --ro", "--role"},
 		{"admin user add ada --role ", "admin guest moderator user"},

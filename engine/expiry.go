@@ -17,8 +17,8 @@ const (
 	// their ID and "/". Each room that they are or were in is then on hold, if it is direct or has ever been
 	// private. Erasure also keeps the names of the person, and of all who were in those rooms.
 	RecordPersonHold = "hold.person"
-	// RecordHoldExtra is the type of the server's records that add a room to a hold on a person. The key
-	// begins with the room's ID and "/".
+	// RecordHoldExtra is the type of the server's records that add a private or direct room to a hold on a
+	// person. The key begins with the room's ID and "/".
 	RecordHoldExtra = "hold.extra"
 	// RecordWasPrivate is the type of the server's records of rooms that have been private, and may be
 	// public now. The key is the room's ID.

@@ -34,7 +34,10 @@ func readKeyIDs(from engine.Reader, typ string) ([]engine.ID, error) {
 	}
 	var ids []engine.ID
 	for _, r := range records {
-		first, _, _ := strings.Cut(r.Key, "/")
+		first := r.Key
+		if typ != engine.RecordHold { // its whole key is the ID
+			first, _, _ = strings.Cut(r.Key, "/")
+		}
 		if id, err := engine.ParseID(first); err == nil { // an import may contain anything
 			ids = append(ids, id)
 		}
@@ -96,9 +99,6 @@ func (t *Tx) OnHold(room engine.ID) (bool, error) {
 
 // heldForPerson reports whether a hold on a person covers a room. joined are its members who are not on the disk yet.
 func (s *Store) heldForPerson(g getter, h holds, room engine.ID, joined []engine.ID) (bool, error) {
-	if containsID(h.extra, room) {
-		return true, nil
-	}
 	if len(h.persons) == 0 || room.IsZero() {
 		return false, nil
 	}
@@ -114,6 +114,9 @@ func (s *Store) heldForPerson(g getter, h holds, room engine.ID, joined []engine
 		if err != nil {
 			return false, ignoreNotFound(err)
 		}
+	}
+	if containsID(h.extra, room) {
+		return true, nil
 	}
 	if slices.ContainsFunc(joined, func(user engine.ID) bool { return containsID(h.persons, user) }) {
 		return true, nil

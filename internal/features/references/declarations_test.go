@@ -109,10 +109,11 @@ func TestDeclarationsAreListed(t *testing.T) {
 }
 
 func TestSharedCodeNamesNoRecordOfAFeature(t *testing.T) {
+	// Holds are part of erasure, which the store does.
+	ofHolds := []string{engine.RecordHold, engine.RecordPersonHold, engine.RecordHoldExtra, engine.RecordWasPrivate}
 	for name, text := range sources(t, "engine", "internal/restore/roomcopy", "storage", "cluster") {
 		for _, d := range features.Records()[len(engine.OwnRecords):] {
-			// Holds are part of erasure, which the store does.
-			if d.Name != engine.RecordHold && strings.Contains(text, strconv.Quote(d.Name)) {
+			if !slices.Contains(ofHolds, d.Name) && strings.Contains(text, strconv.Quote(d.Name)) {
 				t.Errorf("%s names %s", name, d.Name)
 			}
 		}
