@@ -39,6 +39,23 @@ func TestGuideCodeCompiles(t *testing.T) {
 	}
 }
 
+// All Go code in the guide to the Socket.IO library is a copy of code that compiles.
+func TestSocketIOGuideCodeCompiles(t *testing.T) {
+	const page = "docs/build/socketio.md"
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readText(t, page), -1)
+	if len(blocks) == 0 {
+		t.Fatalf("%s has no Go code", page)
+	}
+	program := readText(t, "docs/examples/socketio-server/main.go")
+	examples := readText(t, "engine/socketio/example_test.go") + readText(t, "engine/socketio/redisadapter/example_test.go")
+	examples = strings.ReplaceAll(examples, "\n\t", "\n")
+	for _, block := range blocks {
+		if block[1] != program && !strings.Contains(examples, block[1]) {
+			t.Errorf("no example has this code of %s:\n%s", page, block[1])
+		}
+	}
+}
+
 // anyPort replaces the program's fixed port.
 const anyPort = `package main
 

@@ -14,7 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-// TestBotsPage runs docs/build/bots.md with Alertmanager, Apprise and @slack/webhook.
+// TestBotsPage runs docs/build/bots.md and docs/build/webhooks.md with Alertmanager, Apprise and @slack/webhook.
 func TestBotsPage(t *testing.T) {
 	for _, tool := range []string{"npm", "curl", "prometheus-alertmanager", "apprise"} {
 		testenv.Tool(t, tool)

@@ -48,7 +48,7 @@ func TestPackedClient(t *testing.T) {
 	samples := addReactNativeSamples(t, app)
 	flags := []string{"--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "--rewriteRelativeImportExtensions"}
 	runIn(t, app, tsc, slices.Concat(flags, samples, []string{"packed.ts", "activity.ts", "real-life.ts", "buttons.ts", "phone.ts"})...)
-	manual, err := os.ReadFile("../../docs/build/buttons.md")
+	manual, err := os.ReadFile("../../docs/build/bots.md")
 	check(t, err)
 	bots := regexp.MustCompile("(?s)```js\n(.*?)```").FindAllSubmatch(manual, 2)
 	check(t, os.WriteFile(filepath.Join(app, "manual-bot.js"), bots[0][1], 0o600))

@@ -51,7 +51,7 @@
 //
 // # Moving a fleet
 //
-// docs/build/socketio-redis.md has the steps, and the calls in Node.js and in Go.
+// docs/build/socketio.md has the steps, and the calls in Node.js and in Go.
 //
 // Differences from Node.js:
 //
