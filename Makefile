@@ -20,7 +20,7 @@ RELEASED := cbf9f0a 91a9be7 7221f90 b0c9ff5f 8188ec70 70a64fc3 0fdb289f
 run: build
 	@exec bin/klatch serve
 
-# The example of docs/build/support-desk.md.
+# The example of docs/build/widget.md#a-support-desk.
 run-desk: build
 	@PATH="$$PWD/bin:$$PATH" exec docs/examples/desk/start.sh
 

@@ -30,7 +30,7 @@ type Interaction struct {
 
 // Press presses the button with a value, and returns the bot's private answer. Pass the message as the user saw it:
 // if the button, the app's data or the text has changed since, the *Error has a field with the code "stale".
-// docs/build/buttons.md has the exceptions. A repeat with the same nonce, unless it is empty, has the same Interaction.ID.
+// docs/build/bots.md#buttons-and-commands has the exceptions. A repeat with the same nonce, unless it is empty, has the same Interaction.ID.
 func (r REST) Press(ctx context.Context, shown Message, value, nonce string) (answer string, err error) {
 	path := "/rooms/" + url.PathEscape(shown.Room) + "/messages/" + url.PathEscape(shown.ID) + "/press"
 	in := map[string]any{"value": value, "nonce": nonce}

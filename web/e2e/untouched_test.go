@@ -21,7 +21,7 @@ var (
 	untouchedEach = flag.Bool("untouched.each", false, "compare after each operation, so that no other one's reads can hide a fault")
 )
 
-// untouchedDeadline is how soon a page must show a change (docs/build/live-updates.md). These rare ones take longer:
+// untouchedDeadline is how soon a page must show a change (docs/build/websocket.md#how-soon-changes-appear). These rare ones take longer:
 //
 //   - 15 s: a ban from a room, or a direct partner's block, is lifted.
 //   - 30 s: another moderator closes a report. Groups, categories or the community's settings change on a server

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs klatch and the desk until Ctrl-C, with new data each time. docs/build/support-desk.md explains it.
+# Runs klatch and the desk until Ctrl-C, with new data each time. docs/build/widget.md#a-support-desk explains it.
 set -euo pipefail
 cd "$(dirname "$0")"
 if ! grep -qsF "\"$(node ../../../web/client/pack.mjs --version)\"" node_modules/@klatch/client/package.json; then # it is not on npm

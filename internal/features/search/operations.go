@@ -20,7 +20,7 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 }}
 
 var params = []feature.Parameter{
-	{Name: "q", Schema: "type=string,minLength=1,maxLength=2000,required", Description: `Words, "phrases", -words to leave out, OR, and the filters from:, in:, has:, before:, after: and during:. docs/use/search.md has the rules`},
+	{Name: "q", Schema: "type=string,minLength=1,maxLength=2000,required", Description: `Words, "phrases", -words to leave out, OR, and the filters from:, in:, has:, before:, after: and during:. docs/use/user-guide.md#search has the rules`},
 	feature.Limit, feature.After,
 	{Name: "time_zone", Schema: "type=string", Description: "Where the days in q begin, such as Europe/Berlin; without it and utc_offset, in UTC"},
 	{Name: "utc_offset", Schema: "type=integer,minimum=-1440,maximum=1440,default=0", Description: "Minutes by which your clock is ahead of UTC; counts if time_zone is missing or unknown"},

@@ -19,7 +19,7 @@ import (
 type SearchRequest struct {
 	// Text is words, which messages have in any order, "phrases", -words that they do not have,
 	// alternatives with OR, and filters such as from:NAME, in:ROOM, during:DAY and has:file.
-	// docs/use/search.md has the rules.
+	// docs/use/user-guide.md#search has the rules.
 	Text     string
 	Cursor   engine.ID      // SearchPage.Next; zero: from the newest message
 	Limit    int            // 1 to MaxPage
