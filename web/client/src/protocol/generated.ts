@@ -2555,7 +2555,7 @@ export interface PeerStats {
   older?: boolean;
 }
 
-/** A row of the table of who may do what; see docs/run/policy.md. Later versions may add some */
+/** A row of the table of who may do what; see docs/run/admin.md#permissions. Later versions may add some */
 export type Permission = "create_rooms" | "invite" | "add_members" | "upload" | "start_direct" | "notify_many" | "edit_own" | "delete_own" | "rename" | "choose_name" | "delete_account" | "delete_messages";
 
 /** Sets one row of the table */
