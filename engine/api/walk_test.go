@@ -102,6 +102,9 @@ func walkFeatures(room, victim string, owner, admin caller) {
 		if strings.HasSuffix(rt.path, "/remove-reactions") {
 			owner.do("PUT", fill.Replace("/rooms/{room}/messages/{id}/reactions/%F0%9F%A4%A1"), nil).want(204)
 		}
+		if rt.id == "adminReleaseUser" {
+			admin.do("POST", "/admin/holds", body).want(200)
+		}
 		who.do(rt.method, path, body).want(rt.status)
 		for _, get := range list {
 			if get.method == "GET" && get.admin == rt.admin && !strings.Contains(fill.Replace(get.path), "{") {
