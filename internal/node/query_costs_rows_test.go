@@ -261,6 +261,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		if op.Creates || op.Method == http.MethodPut {
 			own.always, own.why = costPerItem*costRepeats, "the feature's objects are counted, here one for each repeat"
 		}
+		if strings.HasPrefix(op.Path, "/admin/holds") && op.Input != nil {
+			own.always, own.why = costPerItem*costRepeats, "a name is looked for in all holds on persons, here one for each repeat"
+		}
 		if strings.HasPrefix(op.Path, "/admin/outgoing-webhooks/") {
 			own.always, own.why = costPerItem*(costRepeats+len(features.ByExample())), "the backlog, here of the repeats, or the positions of all webhooks"
 		}
