@@ -8,6 +8,7 @@ import { useChat } from "../../state/context.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { home, route } from "../../state/route.ts";
 import { signOnTarget } from "../oauth/request.ts";
+import { destination } from "./destination.ts";
 import { secondStep } from "./proof.tsx";
 
 const name = signal("");
@@ -75,6 +76,7 @@ export function ProviderButton({ invite, leaving, signedIn }: ProviderButtonProp
     try {
       if (!(await chat.maySignIn())) return;
       leaving?.();
+      if (destination() !== home) return await goToProvider({ invite, afresh, target: destination() });
       if (!["room", "mail", "admin", "activity"].includes(route.peek().kind)) return await goToProvider({ invite, afresh });
       await goToProvider({ afresh, target: signOnTarget() });
     } catch (e) {

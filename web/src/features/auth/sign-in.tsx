@@ -9,7 +9,7 @@ import { loadCommunity } from "../../state/community-loader.ts";
 import type { Chat } from "../../state/chat.ts";
 import { community } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
-import { goTo, home, registering, roomHref, route } from "../../state/route.ts";
+import { goTo, home, roomHref, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { fullTime } from "../../text/time.ts";
 import { Brand } from "../../ui/brand.tsx";
@@ -18,6 +18,7 @@ import { lazy } from "../../ui/lazy.tsx";
 import { authorizationRequest } from "../oauth/request.ts";
 import { Starting } from "../shell/starting.tsx";
 import { parseBan } from "./ban.ts";
+import { destination, registrationHref } from "./destination.ts";
 import { AccountName, ConfirmEmail, explain, RequestReset, Unsubscribe, useLinkedAccount } from "./mail.tsx";
 import { ProviderButton, providerHasRules, providerOnly, providerProblem, useProviderName } from "./provider.tsx";
 import * as session from "./session.ts";
@@ -85,7 +86,7 @@ function SignIn({ invite }: { invite: string }) {
   const { registration } = community.value;
   useProviderName(); // loads providerOnly and providerHasRules
   if (providerOnly.value) return <Account title={words.signIn} intro="" other={<Contact />} invite={invite} children={null} />;
-  const other = registration === "open" ? <Other question={words.newHere} href={registering} link={words.makeAccount} /> : registration && !providerHasRules.value && <>{words.howToJoin[registration]} <Contact /></>;
+  const other = registration === "open" ? <Other question={words.newHere} href={registrationHref()} link={words.makeAccount} /> : registration && !providerHasRules.value && <>{words.howToJoin[registration]} <Contact /></>;
   return (
     <Account title={words.signIn} intro={parseBan(chat.refusal.value) ? "" : words.signInIntro} other={other} invite={invite}>
       <Form fields={fields} submit={words.signIn} then={async (v) => void (await admitted(chat, session.login(chat, v["username"]!.trim(), v["password"]!)))} focus={focus} />
@@ -121,7 +122,7 @@ function Register({ invite }: { invite: string }) {
   if (!verdict) return <Starting />;
   const { registration = "open" } = community.value;
   const ended = (words.invitationEnded as Record<string, string>)[verdict.refused?.fields[0]?.code ?? ""];
-  const other = <Other question={words.haveOne} href={invite && !verdict.setup && !ended ? signInWith + encodeURIComponent(invite) : home} link={words.signIn} />;
+  const other = <Other question={words.haveOne} href={invite && !verdict.setup && !ended ? signInWith + encodeURIComponent(invite) : destination()} link={words.signIn} />;
   const closed = registration === "closed" && !verdict.setup;
   // A closed server still accepts invitations through a provider that has rules.
   const onlyProvider = closed && invite ? providerHasRules.value : providerOnly.value;
@@ -147,7 +148,7 @@ function Register({ invite }: { invite: string }) {
       if (e instanceof ServerError && e.fields[0]?.field === "username" && /[^\w.-]/.test(username)) e.message = words.badUsername;
       throw e;
     });
-    if (await admitted(chat, attempt)) goTo(verdict.setup ? "#/admin/setup" : home);
+    if (await admitted(chat, attempt)) goTo(verdict.setup ? "#/admin/setup" : destination());
   };
   return (
     <Account title={words.makeAccount} intro={verdict.setup ? words.firstAccount : invite && words.invited} other={other} invite={invite}>
