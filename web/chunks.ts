@@ -30,6 +30,7 @@ const page = [
   "features/people/members.tsx",
   "features/people/places.tsx",
   "features/people/status.tsx",
+  "features/publish/published-note.tsx",
   "features/rooms/empty-pane.tsx",
   "features/rooms/intro.tsx",
   "features/shell/after-paint.ts",

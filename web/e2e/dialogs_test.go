@@ -44,6 +44,7 @@ var editedDialogs = map[string][]editedDialog{
 		{"rooms/Person", "Room settings > Members", "room_role"},
 		{"moderation/RoomRules", "Room settings > Permissions", "members_manage"},
 		{"retention/RoomRetention", "Room settings > Advanced", "keep_s"},
+		{"publish/Publication", "Room settings > Publishing", "earlier"},
 		{"rooms/Delete", "Room settings > Advanced", "confirm"},
 		{"rooms/askSuccessor", "Room settings > Leave room", "successor"},
 		{"settings/Settings settings/ProfileSettings", "Settings", "status"},
@@ -73,6 +74,9 @@ var editedDialogs = map[string][]editedDialog{
 		{"admin/askDefault", "#rooms > Manage coffee > Make default", "existing"},
 		{"admin/roomRetention", "#rooms > Manage coffee > Retention", "keep_s"},
 		{"admin/askHold", "#rooms > Manage coffee > Put on hold", "reason"},
+		{"admin/publication", "#rooms > Manage coffee > Publishing", "earlier"},
+		{"admin/askPersonHold", "#people > Manage Bob Kahn > Put on hold", "case"},
+		{"admin/askTranscript", "#people > Manage Bob Kahn > Download transcript", "until"},
 		{"admin/askWait", "#newcomers > Change wait", "wait_s"},
 		{"admin/askBot", "#bots > Create a bot", "username"},
 		{"admin/askToken", "#bots > Manage robot > Create token", "label"},
@@ -88,7 +92,7 @@ var editedDialogs = map[string][]editedDialog{
 
 // otherDialogs has the remaining declarations, by why the test does not open them.
 var otherDialogs = map[string]string{
-	"no fields": `admin/reveal admin/showPeople admin/showMenu admin/sessions auth/showRecoveryCodes calls/WhoIsIn files/Lightbox
+	"no fields": `admin/reveal admin/showPeople admin/showMenu admin/showPlaced admin/sessions auth/showRecoveryCodes calls/WhoIsIn files/Lightbox
 		people/Person pins/PinsDialog pins/showPins polls/Voters references/GroupMembers rooms/ArchiveRoom settings/setUp settings/FactorsDialog timeline/Sheet`,
 	"only a search":               `emoji/EmojiPicker people/Directory rooms/BrowseRooms rooms/Switcher`,
 	"shared by the dialogs above": `admin/show admin/ask admin/edit later/TimeDialog moderation/Ask people/PeopleDialog people/RoleForm retention/RetentionForm`,

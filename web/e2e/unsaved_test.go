@@ -161,7 +161,7 @@ func (w *window) changeFields(name string) {
 		w.reads("chosen", "Bob Kahn")
 	} else if wrong := browsertest.Value[[]string](w.Window, `(async () => {
 		const wrong = [], rendered = () => new Promise((done) => setTimeout(done));
-		for (const f of field.form?.querySelectorAll(":is(input, select, textarea):enabled:not([type=radio]:checked, [role=combobox])") ?? [field]) {
+		for (const f of field.form?.querySelectorAll(":is(input, select, textarea):enabled:not([type=radio]:checked, [type=hidden], [role=combobox])") ?? [field]) {
 			if (!f.isConnected) continue; // it depends on an earlier field
 			const undo = `+changeField+`(f);
 			await rendered();

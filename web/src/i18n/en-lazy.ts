@@ -57,6 +57,10 @@ export const enLazy = {
   pinsFull: "This room has too many pinned messages. Unpin one first.",
   copyLink: "Copy link",
   linkCopied: "Link copied.",
+  copyPublicLink: "Copy public link",
+  notPublicYet: "This message isn’t public, for example because its author is new.",
+  publishedNote: "Anyone on the web can read this.",
+  publicPage: "Public page",
   notCopied: "Couldn’t copy. Select the text and copy it manually.",
   suggestions: "Suggestions",
 

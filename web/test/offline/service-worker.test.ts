@@ -51,6 +51,22 @@ test("under a path, too", async () => {
   expect(clients.openWindow).toHaveBeenCalledWith("/chat/#/room/R");
 });
 
+test.each([
+  ["", true],
+  ["#/room/R", true],
+  ["robots.txt", false],
+  ["sitemap.xml", false],
+  ["public/", false],
+  ["public/R/2027-01-06", false],
+  ["public/R/files/M/0/report-0123456789ab.pdf", false],
+])("a navigation to /%s is the worker's: %s", (path, served) => {
+  stubCaches();
+  vi.stubGlobal("fetch", () => new Promise(() => undefined));
+  const respondWith = vi.fn((response: Promise<Response>) => response.catch(() => undefined));
+  listeners.get("fetch")!({ request: { method: "GET", mode: "navigate", url: `${location.origin}/${path}` }, respondWith });
+  expect(respondWith).toHaveBeenCalledTimes(Number(served));
+});
+
 async function fire(type: string, event: object = {}): Promise<void> {
   let done: Promise<unknown> | undefined;
   listeners.get(type)!({ ...event, waitUntil: (p: Promise<unknown>) => (done = p) });

@@ -16,10 +16,15 @@ import { recheckRights } from "./access.ts";
 /** Counts the changes made in this page. Lists load again after each. */
 export const revision = signal(0);
 
-/** Reads from the API. Empty parameters are left out. */
-export function get<T>(path: string, parameters: Record<string, string> = {}): Promise<T> {
+/** Adds parameters to a path. Empty ones are left out. */
+export function withQuery(path: string, parameters: Record<string, string>): string {
   const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
-  return api.request<T>("GET", query ? `${path}?${query}` : path).catch(refused);
+  return query ? `${path}?${query}` : path;
+}
+
+/** Reads from the API. */
+export function get<T>(path: string, parameters: Record<string, string> = {}): Promise<T> {
+  return api.request<T>("GET", withQuery(path, parameters)).catch(refused);
 }
 
 /** A refusal may be the first sign that the user has lost their role. */

@@ -13,8 +13,8 @@ type Entry = Pick<AuditEntry, "action" | "details">;
 type Texts = Readonly<Record<string, string>>;
 
 /** Ids and steps of a dialog, which mean nothing to the reader. */
-const hidden = ["confirm", "cursor", "dry_run", "key", "sub", "subject", "nonce"];
-const freeTexts = ["category", "claim", "color", "emoji", "from", "items", "mail_domains", "name", "network", "reason", "title", "to", "username", "former_username"];
+const hidden = ["confirm", "cursor", "dry_run", "key", "person", "sub", "subject", "nonce"];
+const freeTexts = ["case", "category", "claim", "color", "emoji", "from", "items", "mail_domains", "name", "network", "reason", "title", "to", "username", "former_username"];
 
 /** Returns the fields that name an entry's object. They show beside its title. */
 export function namingFields(action: string): string[] {
@@ -28,12 +28,15 @@ const labels = (): Texts => ({
   announcement: words.announcements,
   archived: words.archived,
   bot: common.bot,
+  case: words.holds.case,
   color: words.color,
   contact: words.contact,
   create_rooms: words.whoCreatesRooms,
   default: words.default,
   disabled: words.disabled,
   display_name: common.displayName,
+  earlier: words.withEarlier,
+  everything: words.transcript.everything,
   emoji: common.reactionToRemove,
   expires_in_s: words.expiresAfter,
   claim: words.groupClaim,
@@ -59,6 +62,7 @@ const labels = (): Texts => ({
   username: common.username,
   uses: words.uses,
   direct: words.directMessage,
+  since: words.audit.fields.from,
 });
 
 /** Returns a text for each field. The log has no value for some, and says only that they changed. */

@@ -22,9 +22,11 @@ import { banUser } from "./ban-dialog.ts";
 import { liftBan } from "./bans.tsx";
 import { askEmail, mailPasswordLink } from "./email.ts";
 import { Tile } from "./glyph.tsx";
+import { holdPerson } from "./holds.tsx";
 import { invite } from "./invitations.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
 import { askRecovery } from "./recovery.tsx";
+import { transcript } from "./transcript.ts";
 import { resetFactors } from "./two-factor.ts";
 
 export const loadAccounts = (kind: string) => (search: string, after: string) => get<AccountList>("/admin/users", { kind, search, after, sorted: "true" });
@@ -81,6 +83,8 @@ function personRow(chat: Chat, a: Account, banned: boolean): Row {
     !a.bot && { label: common.emailAddress, run: () => askEmail(a) },
     sessions(a),
     { label: words.downloadData, run: () => download(a) },
+    transcript(chat, { person: a }),
+    other && holdPerson(chat, a),
     other && !a.bot && resetFactors(a),
     other && !a.bot && { label: words.recover, danger: true, run: () => askRecovery(a) },
     other && switchAccount(a),

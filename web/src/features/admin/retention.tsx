@@ -1,4 +1,4 @@
-// How long messages are kept, the rooms that differ or are on hold, and erasure.
+// How long messages are kept, the rooms that differ or are on hold, people on hold, transcripts and erasure.
 
 import type { Retention as ServerRetention, RetentionRoom, RoomRetention } from "@klatch/client";
 import { useSignal } from "@preact/signals";
@@ -16,13 +16,15 @@ import { ask, change, confirmed, get, revision, show, type Action } from "./acti
 import { Erasure } from "./erasure.tsx";
 import { duration } from "./format.ts";
 import { Tile } from "./glyph.tsx";
+import { PersonHolds } from "./holds.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
+import { transcript } from "./transcript.ts";
 
 export function Retention() {
-  const { client } = useChat();
+  const chat = useChat();
   const loaded = useSignal<ServerRetention | null>(null);
   const error = useSignal("");
-  useEffect(() => client.on("retention_changed", () => void revision.value++), []);
+  useEffect(() => chat.client.on("retention_changed", () => void revision.value++), []);
   useEffect(() => {
     let current = true;
     get<ServerRetention>("/admin/retention").then(
@@ -46,6 +48,8 @@ export function Retention() {
           </div>
           <Heading level="h2" title={words.exceptions} text={words.exceptionsText} />
           <List load={async (_, after) => pageOf(r.rooms, after)} watch={r} row={row} empty={words.noExceptions} />
+          <PersonHolds />
+          <Heading level="h2" title={words.transcript.title} text={words.transcript.text} add={transcript(chat)} />
           <Erasure />
         </>
       )}
@@ -60,7 +64,7 @@ function row({ room, name, deleted, keep_s: keep, hold }: RetentionRoom): Row {
     sign: <Tile name={hold ? "shield" : "retention"} />,
     title,
     tags: [keep !== null && [keepText(keep)], hold && [words.onHold, "bad"]],
-    details: [!name && room, hold && words.heldSince(pastTime(hold.at)), hold?.reason],
+    details: [!name && room, hold && words.since(pastTime(hold.at)), hold?.reason],
     menu: [
       !deleted && roomRetention(room, title),
       hold ? { label: words.changeReason, run: () => askHold(room, title, hold.reason) } : holdRoom(room, title),

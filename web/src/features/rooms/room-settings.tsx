@@ -18,6 +18,7 @@ import { agrees } from "../../ui/prompt.tsx";
 import { Section } from "../../ui/section.tsx";
 import { RoomRules } from "../moderation/room-moderation.tsx";
 import { RoomNotifications } from "../notifications/settings.tsx";
+import { mayPublish, Publication } from "../publish/publication.tsx";
 import { RoomRetention } from "../retention/room-retention.tsx";
 import { ArchiveRoom } from "./archive-room.tsx";
 import { RoomMembers } from "./room-members.tsx";
@@ -42,6 +43,7 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
         Boolean(r.role) && [words.notifications, <RoomNotifications chat={chat} room={r} />],
         !r.direct && [words.members, <RoomMembers chat={chat} room={r} />],
         can(id, "set_rules") && [words.roomPermissions, <RoomRules chat={chat} room={r} />],
+        mayPublish(r) && [words.publishing.title, <Publication chat={chat} room={r} changed={(now) => chat.store.rooms.setFacts(now)} />],
         [words.roomAdvanced, [<RoomRetention chat={chat} room={id} />, can(id, "delete_room") && [<ArchiveRoom chat={chat} room={r} />, <Delete chat={chat} room={r} />]]],
       ]}
       footer={can(id, "leave") && leave}

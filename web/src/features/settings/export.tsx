@@ -10,13 +10,24 @@ import { durationText } from "../moderation/duration.ts";
 
 const keepBlobFor = 60_000; // Safari reads it only after the user has agreed
 
+const offline = (e: unknown): Promise<never> => Promise.reject(new OfflineError(e));
+
 /** Saves the archive at a path of the API, under the name of its owner. */
 export async function downloadExport(path: string, username: string): Promise<void> {
-  const offline = (e: unknown): Promise<never> => Promise.reject(new OfflineError(e));
+  await saveArchive(await requestArchive(path), `${username}-data.zip`);
+}
+
+/** Resolves once the server has begun to send the archive at a path of the API. */
+export async function requestArchive(path: string): Promise<Response> {
   const response = await fetch(`${base}api/v1${path}`).catch(offline);
   if (!response.ok) throw await refusal(response);
+  return response;
+}
+
+/** Saves an archive, but only a whole one. */
+export async function saveArchive(response: Response, name: string): Promise<void> {
   const href = URL.createObjectURL(await response.blob().catch(offline));
-  Object.assign(document.createElement("a"), { href, download: `${username}-data.zip` }).click();
+  Object.assign(document.createElement("a"), { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), keepBlobFor);
 }
 
@@ -25,7 +36,7 @@ async function refusal(response: Response): Promise<Error> {
   if (minutes > 0) return new Error(words.exportLater(durationText(minutes * 60)));
   if (response.status === 409) return new Error(words.exportRunning);
   const problem = (await response.json().catch(() => ({}))) as Partial<Problem>; // a proxy sends HTML
-  return new ServerError(problem.code ?? "internal", problem.detail ?? "");
+  return new ServerError(problem.code ?? "internal", problem.detail ?? "", 0, problem.errors);
 }
 
 /** The download continues when the dialog closes. */

@@ -25,6 +25,7 @@ import { hasReacted, noteReaction } from "./quick-reactions.ts";
 import type { RowActions } from "./row-actions.ts";
 
 const JoinBar = /* @__PURE__ */ lazy<JoinBarProps>(async () => (await import("../rooms/join-bar.tsx")).JoinBar, () => <div class="join-bar" />);
+const PublishedNote = /* @__PURE__ */ lazy<{ room: string }>(async () => (await import("../publish/published-note.tsx")).PublishedNote);
 
 interface ConversationProps {
   controller: MessageListController;
@@ -50,6 +51,7 @@ export function Conversation({ controller, label, prompt, goTo, children }: Conv
       <MessageList controller={controller} act={act} label={label} />
       <Announcer id={controller.id} />
       {children}
+      {r?.published_from && <PublishedNote room={room} />}
       {!can(room, "post") && (r?.archived || knownRights.value[room]) && chat.drafts.rooms.get(place) && <Stranded places={[place]} />}
       {!import.meta.env.WIDGET && r?.role === "" ? (
         <JoinBar room={r} root={root} />

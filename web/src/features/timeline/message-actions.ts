@@ -16,6 +16,7 @@ import { removeReactions, reportMessage } from "../moderation/open-dialog.tsx";
 import { pinAction } from "../pins/pin-action.ts";
 import { ballotOf } from "../polls/ballot.ts";
 import { editPoll, isClosed } from "../polls/open-dialog.tsx";
+import { copyPublicLink, isPublished } from "../publish/public-link.ts";
 import { saveAction } from "../saved/actions.ts";
 import type { RowActions } from "./row-actions.ts";
 
@@ -41,6 +42,7 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
     !import.meta.env.WIDGET && !chat.hides(m) && { icon: "share", label: words.forward, run: () => forwardMessage(m) },
     touch.matches && m.body !== "" && !chat.hides(m) && { icon: "copy", label: words.copyMessage, run: () => copy(escapeNames(withoutGaps(m.body)), words.messageCopied)() },
     !import.meta.env.WIDGET && { icon: "link", label: words.copyLink, run: copy(messageLink(m), words.linkCopied) },
+    !import.meta.env.WIDGET && isPublished(chat, m) && { icon: "globe", label: words.copyPublicLink, run: () => void copyPublicLink(chat, m) },
     !import.meta.env.WIDGET && member && { icon: "unread", label: words.markUnread, run: () => act.markUnread(m) },
     !import.meta.env.WIDGET && pinAction(chat, m),
     !import.meta.env.WIDGET && saveAction(chat, m),

@@ -15,6 +15,7 @@ import { isolated } from "../../text/isolate.ts";
 import { dayKey } from "../../text/time.ts";
 import { Icon } from "../../ui/lazy-icon.tsx";
 import { Composer } from "../composer/composer.tsx";
+import { PublishedNote } from "../publish/published-note.tsx";
 import { activateRow } from "../timeline/activate-row.ts";
 import { eventText } from "../timeline/event-text.tsx";
 import { rowActions } from "../timeline/conversation.tsx";
@@ -98,6 +99,7 @@ export function UnreadSection({ of, queue, select }: SectionProps) {
         </a>
       ))}
       <Rows timeline={key} rows={excerpt.answers.value} act={act} />
+      {answers && r.published_from && <PublishedNote room={room} />}
       {answers && <Composer room={room} root={root} label={root ? words.reply : words.messageTo(isolated(title))} input={input} insertion={insertion} posted={() => excerpt.notePost()} edit={act.edit} />}
       <footer>
         {mayPost && !answers && (

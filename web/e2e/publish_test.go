@@ -1,0 +1,153 @@
+package e2e_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/internal/testenv/browsertest"
+)
+
+const (
+	publishedNote = `document.querySelector(".room [data-testid=published]")`
+	earlierBox    = `document.querySelector("[name=earlier]")`
+)
+
+// publicPage returns the status and the text of an address, without a session.
+func publicPage(t *testing.T, url string) (int, string) {
+	t.Helper()
+	response, err := http.Get(url)
+	check(t, err)
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	check(t, err)
+	return response.StatusCode, string(body)
+}
+
+func wantPublicStatus(t *testing.T, url string, want int) {
+	t.Helper()
+	if got, _ := publicPage(t, url); got != want {
+		t.Errorf("%s returns %d, want %d", url, got, want)
+	}
+}
+
+// submitPublication presses a button of the publishing form, and waits for its question.
+func (w *window) submitPublication(button, question string) {
+	w.T.Helper()
+	w.ClickOn(fmt.Sprintf(`[...document.querySelectorAll("[data-testid=publication] form button")].find((b) => b.textContent === %q)`, button))
+	w.Until("be asked about "+question, `document.querySelector("dialog.prompt").textContent.includes(%q)`, question)
+}
+
+// publicLinkOf copies the public link of a message, and returns it.
+func (w *window) publicLinkOf(body string) string {
+	w.T.Helper()
+	w.Eval(`window.copied = ""; navigator.clipboard.writeText = async (text) => void (window.copied = text)`)
+	w.act(body, "Copy public link")
+	w.Until("copy the link", `copied`)
+	return browsertest.Value[string](w.Window, `copied`)
+}
+
+// TestPublishing publishes a room in its settings, follows a public link as a member and as a visitor, and unpublishes it.
+func TestPublishing(t *testing.T) {
+	t.Parallel()
+	ada, n, _, b, room := cafe(t)
+	address := n.url() + "/public/" + room + "/"
+	earlier := address + "messages/" + say(b, room, "for members")
+	bob := b.open("bob", "/#/room/"+room)
+	bob.roomSettingsPage("Advanced")
+	bob.Until("have no switch", `!document.querySelector("dialog nav").textContent.includes("Publishing")`)
+	bob.escapeDialog()
+
+	ada.roomSettingsPage("Publishing")
+	ada.Until("have to choose the earlier messages", `!%s.checked`, earlierBox)
+	ada.inspect("publish")
+	ada.submitPublication("Publish", "from now on")
+	ada.inspect("publish-question")
+	ada.Click("Cancel")
+	wantPublicStatus(t, address, http.StatusNotFound)
+	ada.submitPublication("Publish", "from now on")
+	ada.agree()
+	ada.Until("have the focus on the address", `document.activeElement.value === %q`, address)
+	ada.inspect("published")
+	ada.escapeDialog()
+
+	bob.Until("see the note", `%s.querySelector("a").href === %q`, publishedNote, address)
+	root := say(b, room, "for the web")
+	link := bob.publicLinkOf("for the web")
+	bob.act("for members", "More actions")
+	bob.Until("get no public link for the earlier message", `((menu) => menu.includes("Copy link") && !menu.includes("public"))(document.querySelector("dialog").textContent)`)
+	bob.escapeDialog()
+	wantPublicStatus(t, earlier, http.StatusNotFound)
+	bob.inspect("published-note")
+	bob.Eval(fmt.Sprintf(`location.hash = "#/room/%s/thread/%s"`, room, root))
+	bob.Until("see the note in a thread", `document.querySelector(".thread [data-testid=published]")`)
+	bob.inspect("published-thread")
+
+	// The service worker leaves the server's own pages alone.
+	bob.Eval(`navigator.serviceWorker.ready.then(() => true)`)
+	bob.Until("be served by the worker", `navigator.serviceWorker.controller`)
+	tab := bob.openTab("bob's public page", link)
+	tab.Until("read the public page", `navigator.serviceWorker.controller && !document.querySelector("#app") && document.querySelector(":target").textContent.includes("for the web")`)
+	tab.Run(chromedp.Navigate(n.url() + "/robots.txt"))
+	tab.Until("read robots.txt", `document.body.textContent.includes("/sitemap.xml")`)
+
+	visitor := openWindow(t, "visitor", link)
+	visitor.Until("read only the later message", `((text) => text.includes("for the web") && !text.includes("for members"))(document.body.textContent)`)
+	visitor.ClickToLeave("Join to reply")
+	visitor.Click("Create an account")
+	visitor.Until("see the registration", `document.querySelector("[name=display_name]")`)
+	visitor.SubmitRegistration("vera", "Vera", password)
+	visitor.Sees("for the web")
+	visitor.Until("see the note before joining", `%s && document.querySelector("[data-testid=join-bar]")`, publishedNote)
+
+	ada.Eval(`location.hash = "#/admin/rooms"`)
+	ada.rowSays("coffee", "Published on the web")
+	ada.pickOption("kind", "published")
+	ada.rowSays("coffee", "Since")
+	ada.manage("coffee", "Publishing")
+	ada.tick("Also publish earlier messages")
+	ada.submitPublication("Save", "entire history")
+	ada.agree()
+	ada.rowSays("coffee", "With earlier messages")
+	if status, text := publicPage(t, earlier); !strings.Contains(text, "for members") {
+		t.Errorf("the earlier message's page returns %d: %s", status, text)
+	}
+	ada.inspect("published-dialog")
+	ada.submitPublication("Unpublish", "keep copies")
+	ada.agree()
+	ada.Until("have the focus on an empty choice", `document.activeElement === %s && !%[1]s.checked`, earlierBox)
+	wantPublicStatus(t, link, http.StatusNotFound)
+	visitor.Until("lose the note", `!%s`, publishedNote)
+	bob.Until("lose both notes", `!document.querySelector("[data-testid=published]")`)
+	ada.Click("Close")
+	ada.section("Audit log")
+	ada.rowSays("Room published", "With earlier messages: Yes")
+	ada.rowSays("Room unpublished", "#coffee")
+}
+
+// TestJoinToReplyAsMember leads a member without a session from a public page to its thread.
+func TestJoinToReplyAsMember(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	a := n.setUp(t)
+	b := n.register(t, "bob", "Bob Kahn")
+	room := openCafe(a, b)
+	a.call("PUT", "/admin/rooms/"+room+"/publication", map[string]bool{"earlier": false}, nil)
+	root := say(a, room, "question")
+	a.reply(room, root, "answer")
+
+	bob := openWindow(t, "bob", n.url()+"/public/"+room+"/threads/"+root)
+	bob.ClickToLeave("Join to reply")
+	bob.Click("Create an account")
+	bob.Until("see the registration", `document.querySelector("[name=display_name]")`)
+	bob.Click("Sign in")
+	bob.Until("be back at the sign-in", `!document.querySelector("[name=display_name]")`)
+	bob.Fill("username", "bob")
+	bob.Fill("password", password)
+	bob.Click("Sign in")
+	bob.Until("be in the thread", `%s && document.querySelector(".thread [data-testid=composer]")`, rowIn(threadLog, "answer"))
+}
