@@ -2,11 +2,13 @@ package document
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
@@ -99,6 +101,18 @@ func TestOnlyOwnLinksAreLabeled(t *testing.T) {
 	foreign := render(x, c, post(x, x.Ann, engine.NewMessage{Body: "https://other." + link}))
 	wantIn(t, foreign, "nofollow ugc")
 	wantNotIn(t, foreign, "Linked message")
+}
+
+func TestCustomEmoji(t *testing.T) {
+	x := enginetest.NewTeam(t)
+	x.Succeeds(community.SetEmoji(t.Context(), x.Engine, x.Root, "teapot2", engine.StoredFile{Hash: engine.FileHash{1}, Size: 1}))
+	id := post(x, x.Ann, engine.NewMessage{Body: ":teapot2: :absent:"})
+	x.Succeeds(x.React(t.Context(), x.Bob, x.Tea, id, ":teapot2:", false))
+	page := render(x, Converter{EmojiURL: func(name, _ string) string { return "emoji/" + name }}, id)
+	if strings.Count(page, `src="emoji/teapot2"`) != 2 || strings.Contains(page, "emoji/absent") {
+		t.Errorf("want the image in the text and as a reaction:\n%s", page)
+	}
+	wantNotIn(t, render(x, Converter{}, id), "<img")
 }
 
 func TestOnlyRasterImagesAreShown(t *testing.T) {

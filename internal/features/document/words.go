@@ -19,6 +19,7 @@ type Words struct {
 	language, direction string
 	breadcrumbs, pages  string // the names of the two kinds of navigation
 
+	invitation                          string // beside Join
 	bot, system, deletedUser            string
 	deleted, edited, writing, partial   string
 	hiddenQuote, linkedMessage, missing string

@@ -35,6 +35,7 @@ func (w *writer) page(p *Page) {
 	w.pager(p)
 	if p.Action.URL != "" && len(p.Messages) > 0 {
 		w.markup(`<p class="invitation">`)
+		w.element("span", "", w.words.invitation)
 		w.action(p.Action)
 		w.markup("</p>\n")
 	}
