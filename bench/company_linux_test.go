@@ -103,6 +103,17 @@ func TestCompanyRaid(t *testing.T) {
 	}
 }
 
+func TestCompanyCrawl(t *testing.T) {
+	r := tinyCompany(t, "", 20, company.Crawl)
+	if err := r.playPhases(); err != nil {
+		t.Fatal(err)
+	}
+	r.report.Judge(time.Hour, 0)
+	if len(r.report.Misses) > 0 || r.report.Phases[0].Crawled == 0 {
+		t.Errorf("%+v", r.report)
+	}
+}
+
 // TestCompanySkipsReplay has a page open after more than it wants replayed. Only a later loss counts.
 func TestCompanySkipsReplay(t *testing.T) {
 	r := tinyCompany(t, "", 10)

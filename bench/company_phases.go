@@ -39,6 +39,7 @@ func (r *companyRun) playPhases() error {
 	add(company.Crash, func() error { return r.restart(company.Crash) })
 	add(company.AllHands, r.gather, react, vote)
 	add(company.Raid, r.disperse, r.playRaid)
+	add(company.Crawl, r.disperse, r.playCrawl)
 	add(company.Erasure, r.disperse, r.erase)
 	add(company.Table, r.openHall, func() error { return r.play("quiet", r.scaled(10*time.Second), nil) }, r.statuses, react, vote)
 	if r.Calls > 0 {

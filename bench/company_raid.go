@@ -131,11 +131,11 @@ func (x *raid) checkDeleted() error {
 }
 
 // admin runs a command of a group on the first node, and decodes its output.
-func (x *raid) admin(ctx context.Context, output any, args ...string) error {
-	line := append([]string{"admin", args[0], args[1], "--json", "--data", x.nodes[0].Data}, args[2:]...)
-	cmd := exec.CommandContext(ctx, x.Binary, line...)
+func (r *companyRun) admin(ctx context.Context, output any, args ...string) error {
+	line := append([]string{"admin", args[0], args[1], "--json", "--data", r.nodes[0].Data}, args[2:]...)
+	cmd := exec.CommandContext(ctx, r.Binary, line...)
 	cmd.Env = Environ()
-	cmd.Stderr = x.Log
+	cmd.Stderr = r.Log
 	printed, err := cmd.Output()
 	if err != nil {
 		return fmt.Errorf("klatch admin %s %s: %w", args[0], args[1], err)

@@ -35,7 +35,7 @@ func companyCommand() *cli.Command {
 			&cli.IntFlag{Name: "messages", Usage: "`N` messages in the store", Value: 1_000_000},
 			&cli.StringFlag{Name: "age", Usage: "`AGE`, old or young: a company that also has private, large and direct rooms; by default 1,000 people with 5,000 or 200 messages each, a warm-up and an erasure"},
 			&cli.StringFlag{Name: "stores", Usage: "keep seeded stores in `DIR` for later runs"},
-			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases, also warm-up, costs, crash, raid and erasure; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
+			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases, also warm-up, costs, crash, raid, crawl and erasure; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
 			&cli.Float64Flag{Name: "length", Usage: "play this `SHARE` of each phase, such as 0.25, at the same rates", Value: 1},
 			&cli.IntFlag{Name: "calls", Usage: "`N` calls in progress on a fake LiveKit, one of them in the room of everybody"},
 			&cli.IntFlag{Name: "http-connections", Usage: "all clients together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},

@@ -48,6 +48,8 @@ const (
 	Erasure = "erasure"
 	// Raid is Steady while 40 newcomers are banned, and their posts to everybody deleted.
 	Raid = "raid"
+	// Crawl is Steady while an unauthenticated crawler reads the published hall at its rate limit.
+	Crawl = "crawl"
 	// Table measures posts in an unrelated room while the crowd does one thing at a time, without the mix.
 	Table = "table"
 )
@@ -59,7 +61,7 @@ var Phases = []string{Rush, Steady, Restart, AllHands}
 var AgedPhases = []string{Rush, WarmUp, Steady, Restart, AllHands, Erasure}
 
 // AllPhases are those that can be combined, in order.
-var AllPhases = []string{Rush, WarmUp, Steady, Costs, Restart, Crash, AllHands, Raid, Erasure}
+var AllPhases = []string{Rush, WarmUp, Steady, Costs, Restart, Crash, AllHands, Raid, Crawl, Erasure}
 
 // The bounds of a run, beside that of latency.
 const (

@@ -48,6 +48,8 @@ type Phase struct {
 	SentBytes  int64            `json:"socket_bytes_sent"`
 	Caches     map[string]Cache `json:"caches"`               // nil: a node gave no metrics
 	Unfinished bool             `json:"unfinished,omitempty"` // the erasure outlasted its phase
+
+	Crawled int `json:"crawled,omitempty"` // the pages, sitemaps and feeds that a crawler received
 }
 
 // Cache counts the lookups in one of the nodes' caches.
@@ -157,6 +159,9 @@ func (r *Report) WriteTable(out io.Writer) error {
 				name = " " + action
 			}
 			fmt.Fprintf(w, "%s\t%d\t%.1f\t%.1f\t%.1f\n", name, l.Count, l.P50, l.P99, l.Max)
+		}
+		if p.Crawled > 0 {
+			fmt.Fprintf(w, "a crawler read %d pages\n", p.Crawled)
 		}
 		if p.Back > 0 {
 			fmt.Fprintf(w, "all back after %.1f s\n", p.Back)
