@@ -159,6 +159,15 @@ type Store interface {
 	// EachReaction calls fn for the reactions to a message, in a room, or everywhere if both are zero.
 	EachReaction(ctx context.Context, room, message ID, fn func(of MessageRef, user ID, emoji string)) error
 
+	// What is deleted or replaced, and still stored. Only the operator may see these.
+
+	// NextRoom returns the first room after an ID that has messages, deleted or not; zero at the end.
+	NextRoom(after ID) (ID, error)
+	// Deletion describes a deleted message. It returns ErrNotFound for any other.
+	Deletion(room, id ID) (Deletion, error)
+	// ReplacedTexts lists the earlier texts of a message that no erasure has removed.
+	ReplacedTexts(ctx context.Context, room, id, after ID) (TextPage, error)
+
 	// Threads and mentions.
 
 	Replies(room, parent ID, r Range, reader ID) (Page, error)

@@ -18,12 +18,32 @@ type AuthorQuery struct {
 	Since, Until Time       // from Since, inclusive, to Until, exclusive; zero: no bound
 	After        MessageRef // Next of the previous page, or one of its items; zero: from the start
 	Limit        int        // the page ends when it has this many items, and those of the same stamp
+	Deleted      bool       // also deleted messages, and those of deleted rooms
 }
 
 // AuthorPage is a page of a user's messages. It may be short or empty although there are more.
 type AuthorPage struct {
 	Items []MessageRef
 	Next  *MessageRef // nil at the end
+}
+
+// Deletion is a deleted message as it was before. Its body and files are empty once they are erased.
+type Deletion struct {
+	Message Message
+	At      Time
+	By      ID // zero: the operator
+}
+
+// ReplacedText is a text that a message had before an edit.
+type ReplacedText struct {
+	At   Time // when it was written
+	Body string
+}
+
+// TextPage is a page of replaced texts, oldest first. It may be short or empty although there are more.
+type TextPage struct {
+	Items []ReplacedText
+	Next  ID // pass it as after; zero at the end
 }
 
 // ReactionRef names one of a user's reactions.

@@ -241,16 +241,25 @@ func (s *Store) entryOf(id engine.ID) (head engine.LogEntry, err error) {
 	if len(last) != 8 {
 		return head, errRecord
 	}
-	sort.Search(int(binary.BigEndian.Uint64(last)), func(i int) bool {
+	head, err = s.firstSince(id.Origin(), binary.BigEndian.Uint64(last), id.Stamp())
+	if err == nil && head.Stamp != id.Stamp() {
+		return engine.LogEntry{}, engine.ErrNotFound
+	}
+	return head, err
+}
+
+// firstSince finds the first of an origin's events, up to the last one, that is not older than a stamp.
+func (s *Store) firstSince(origin engine.Origin, last uint64, stamp engine.Stamp) (head engine.LogEntry, err error) {
+	sort.Search(int(last), func(i int) bool {
 		if err != nil {
 			return true
 		}
 		var h engine.LogEntry
-		h, err = s.logHead(id.Origin(), uint64(i)+1)
-		if h.Stamp == id.Stamp() {
+		h, err = s.logHead(origin, uint64(i)+1)
+		if h.Stamp >= stamp {
 			head = h
 		}
-		return h.Stamp >= id.Stamp()
+		return h.Stamp >= stamp
 	})
 	if err == nil && head.Seq == 0 {
 		err = engine.ErrNotFound

@@ -225,7 +225,9 @@ func (r *authorReader) take() error {
 				return err
 			}
 			live = author == r.q.User
-		case subDeleted, subHidden:
+		case subDeleted:
+			live = live && r.q.Deleted
+		case subHidden:
 			live = false
 		}
 	}
@@ -233,7 +235,7 @@ func (r *authorReader) take() error {
 		return nil
 	}
 	exists, err := r.rooms.has(ref.Room)
-	if exists {
+	if exists || r.q.Deleted {
 		r.page.Items = append(r.page.Items, ref)
 	}
 	return err

@@ -196,7 +196,7 @@ func (x *expiry) releaseNonce(m *message) error {
 func (x *expiry) indexes() error {
 	early := x.keysOf([]byte{kindEarly})
 	x.early -= len(early)
-	for _, k := range slices.Concat(early, x.keysOf([]byte{kindReaction}), x.keysOf(threadPrefix(threadNeighbour))) {
+	for _, k := range slices.Concat(early, x.keysOf([]byte{kindReaction}), x.keysOf(threadPrefix(threadNeighbour)), x.keysOf(threadPrefix(indexEdit))) {
 		x.note(x.del(k))
 	}
 	for _, k := range x.keysOf([]byte{kindFiles}) {

@@ -316,6 +316,9 @@ func (t *Tx) markEarly(room, id engine.ID) error {
 
 func (t *Tx) edit(e *engine.Event, p *engine.Edited) error {
 	return t.change(e.Room, p.Message, func(m *message) error {
+		if err := t.indexEdit(e, m); err != nil {
+			return err
+		}
 		if m.edited != nil && !p.Replaces(e.ID(), m.edited, m.editVersion) {
 			return nil
 		}

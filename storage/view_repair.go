@@ -118,6 +118,9 @@ func inlineEvents(fn func(*engine.Event) error) func(key, []byte) error {
 
 // replayRegister derives an event again if its register may have been dropped.
 func (r *viewRepair) replayRegister(e *engine.Event) error {
+	if err := r.indexEdit(e); err != nil {
+		return err
+	}
 	switch {
 	case (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil:
 		return r.t.derive(e)
