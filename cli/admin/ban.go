@@ -145,7 +145,7 @@ func banEnd(c *cli.Context, now time.Time) (engine.Time, error) {
 	case !c.IsSet("until"):
 		return 0, nil
 	}
-	end, err := momentFlag(c, "until")
+	end, err := momentFlag(c, "until", time.UTC)
 	if err == nil && end.Std().Before(now) {
 		return 0, terminal.UsageErrorf(c, "--until: %s is in the past; --for is counted from now", timeText(end))
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 func messageCommand() *cli.Command {
-	return group("message", "messages: list, find, show or delete them", "message show 01K3ZQ3V9XPT7Q2S7ZQX5M8F4D",
-		messageListCommand(), messageShowCommand(), messageSearchCommand(), messageDeleteCommand(), messagePurgeCommand())
+	return group("message", "messages: list, find, show, export or delete them", "message show 01K3ZQ3V9XPT7Q2S7ZQX5M8F4D",
+		messageListCommand(), messageShowCommand(), messageSearchCommand(), messageExportCommand(), messageDeleteCommand(), messagePurgeCommand())
 }
 
 func messageShowCommand() *cli.Command {

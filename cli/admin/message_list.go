@@ -29,22 +29,29 @@ func messageListCommand() *cli.Command {
 			&cli.IntFlag{Name: "limit", Usage: "list at most `N`; 0 is all"},
 			&cli.StringFlag{Name: "cursor", Usage: "continue at a `CURSOR`: the value of next in the output of --json"}),
 	}, func(e *adminCommand) error {
-		in, err := purgeOf(e)
+		in, err := purgeOf(e, time.UTC)
 		if err != nil {
 			return err
 		}
 		list := collection("messages").naming("user", in.User).naming("room", in.Room)
-		list.search = url.Values{"until": {in.Before.Std().Format(time.RFC3339Nano)}}
-		if in.After != 0 {
-			list.search.Set("since", in.After.Std().Format(time.RFC3339Nano))
-		}
-		for name, value := range map[string]string{"user": in.User, "room": in.Room} {
-			if value != "" {
-				list.search.Set(name, value)
-			}
-		}
+		list.search = in.query()
 		return writeList(e, list, messageColumns(e, func(m *engine.Message) *engine.Message { return m }))
 	})
+}
+
+// query returns the selection as the parameters of a read.
+func (p purgeRequest) query() url.Values {
+	q := url.Values{"until": {p.Before.Std().Format(time.RFC3339Nano)}}
+	if p.After != 0 {
+		q.Set("since", p.After.Std().Format(time.RFC3339Nano))
+	}
+	if p.User != "" {
+		q.Set("user", p.User)
+	}
+	if p.Room != "" {
+		q.Set("room", p.Room)
+	}
+	return q
 }
 
 // messageColumns are the columns of lists whose items hold a message.

@@ -34,7 +34,7 @@ func messagePurgeCommand() *cli.Command {
 }
 
 func purgeMessages(e *adminCommand) error {
-	in, err := purgeOf(e)
+	in, err := purgeOf(e, time.UTC)
 	if err != nil {
 		return err
 	}
@@ -56,12 +56,13 @@ func purgeMessages(e *adminCommand) error {
 	return e.printf("%d messages are deleted", done.Deleted)
 }
 
-func purgeOf(e *adminCommand) (in purgeRequest, err error) {
+// purgeOf reads selectFlags. zone is that of times without one.
+func purgeOf(e *adminCommand, zone *time.Location) (in purgeRequest, err error) {
 	in = purgeRequest{User: username(e.String("user")), Room: e.String("room"), DryRun: e.Bool("dry-run")}
-	if in.After, err = momentFlag(e.Context, "after"); err != nil {
+	if in.After, err = momentFlag(e.Context, "after", zone); err != nil {
 		return in, err
 	}
-	if in.Before, err = momentFlag(e.Context, "before"); err != nil {
+	if in.Before, err = momentFlag(e.Context, "before", zone); err != nil {
 		return in, err
 	}
 	switch {

@@ -47,20 +47,24 @@ func parseSpan(text string) (time.Duration, error) {
 	return d, nil
 }
 
-// momentLayouts are the forms of a time. Without a zone it is in UTC, and a day stands for its start.
+// momentLayouts are the forms of a time. Without a zone it is in UTC by default, and a day stands for its start.
 var momentLayouts = []string{time.RFC3339Nano, time.DateOnly, time.DateTime, "2006-01-02 15:04", "2006-01-02T15:04:05", "2006-01-02T15:04",
 	"2006-01-02 15:04:05Z07:00", "2006-01-02 15:04Z07:00", "2006-01-02T15:04Z07:00"}
 
 // parseMoment reads a time, or a duration before now.
 func parseMoment(text string, now time.Time) (time.Time, error) {
+	return parseMomentIn(text, now, time.UTC)
+}
+
+func parseMomentIn(text string, now time.Time, zone *time.Location) (time.Time, error) {
 	for _, layout := range momentLayouts {
-		if t, err := time.Parse(layout, text); err == nil {
+		if t, err := time.ParseInLocation(layout, text, zone); err == nil {
 			return t.UTC(), nil
 		}
 	}
 	d, err := parseSpan(text)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is not a valid time: write 2026-01-31, \"2026-01-31 12:00\" (UTC), 2026-01-31T12:00:00+01:00, or how long ago: 90m, 12h, 30d", text)
+		return time.Time{}, fmt.Errorf("%q is not a valid time: write 2026-01-31, \"2026-01-31 12:00\" (%s), 2026-01-31T12:00:00+01:00, or how long ago: 90m, 12h, 30d", text, zone)
 	}
 	return now.Add(-d).UTC(), nil
 }
@@ -78,11 +82,11 @@ func spanFlag(c *cli.Context, name string) (time.Duration, error) {
 }
 
 // momentFlag returns a flag's time, or 0 if it is not set.
-func momentFlag(c *cli.Context, name string) (engine.Time, error) {
+func momentFlag(c *cli.Context, name string, zone *time.Location) (engine.Time, error) {
 	if !c.IsSet(name) {
 		return 0, nil
 	}
-	t, err := parseMoment(c.String(name), time.Now())
+	t, err := parseMomentIn(c.String(name), time.Now(), zone)
 	if err != nil {
 		return 0, terminal.UsageErrorf(c, "--%s: %w", name, err)
 	}

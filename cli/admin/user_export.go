@@ -1,19 +1,11 @@
 package admin
 
 import (
-	"archive/zip"
-	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/internal/lib/terminal"
-	"github.com/klatch-chat/klatch/internal/node/config"
 )
 
 func userExportCommand() *cli.Command {
@@ -39,22 +31,10 @@ func exportUser(e *adminCommand) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := interruptible(e.Context)
-	defer stop()
 	path := e.Args().Get(1)
-	if path == standardStream {
-		return terminal.UsageErrorf(e.Context, "the archive cannot be written to standard output: name a file")
-	}
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
-	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s exists: name another file", path)
-	}
-	if err != nil {
+	var c archiveContents
+	if err := e.saveArchive(resource("user", a.ID.String()).part("export"), path, &c); err != nil {
 		return err
-	}
-	c, err := e.downloadArchive(ctx, resource("user", a.ID.String()).part("export"), f)
-	if err = errors.Join(err, f.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
 	}
 	if c.File = path; e.Bool("json") {
 		err = terminal.WriteJSON(e.App.Writer, c)
@@ -64,37 +44,8 @@ func exportUser(e *adminCommand) error {
 	if c.Limited {
 		fmt.Fprintln(e.App.ErrWriter, "klatch: the archive lacks settings, and rooms that you may not read: for all of it, use --data on the node's machine")
 	}
-	if err == nil && c.MissingFiles > 0 {
-		err = fmt.Errorf("the node could not read %d of the files, which the archive marks: see klatch admin check", c.MissingFiles)
-	}
-	return err
-}
-
-func (e *adminCommand) downloadArchive(ctx context.Context, t target, to *os.File) (c archiveContents, err error) {
-	if err := config.KeepOwner(to.Name()); err != nil {
-		return c, err
-	}
-	rest, patient := e.node.rest, *e.node.rest.HTTP
-	patient.Timeout, rest.HTTP = 0, &patient // a large store takes long
-	body, err := rest.Download(ctx, "api/v1"+t.path)
 	if err != nil {
-		return c, e.node.explain(err, t)
+		return err
 	}
-	defer body.Close()
-	size, err := io.Copy(to, body)
-	if err != nil {
-		return c, fmt.Errorf("the export was interrupted: %w", err)
-	}
-	archive, err := zip.NewReader(to, size)
-	if err != nil {
-		return c, fmt.Errorf("read the archive: %w", err)
-	}
-	text, err := fs.ReadFile(archive, "contents.json")
-	if err == nil {
-		err = json.Unmarshal(text, &c)
-	}
-	if err != nil {
-		return c, fmt.Errorf("read the archive: %w", err)
-	}
-	return c, to.Sync()
+	return missingFilesError(c.MissingFiles)
 }

@@ -11,6 +11,9 @@ import (
 var adminRoutes = []route{
 	{method: "GET", path: "/admin/users/{user}/export", id: "adminExportUser", access: feature.Admin, summary: "A user's data as a zip archive. Only the operator gets their settings, and rooms that the caller may not read",
 		media: archiveType, status: 200, also: codes(engine.CodeConflict, engine.CodeUnavailable), admin: true, transfer: (*server).exportAccount},
+	{method: "GET", path: "/admin/transcript/export", id: "adminExportTranscript", access: feature.Admin, summary: "Whole conversations of a user, a room or a period as a zip archive with HTML, CSV and files, from the rooms that you may read",
+		query: []string{"transcript_user", "message_room", "since", "until", "transcript_zone", "everything"}, names: true,
+		media: archiveType, status: 200, also: codes(engine.CodeNotFound, engine.CodeConflict, engine.CodeUnavailable), admin: true, transfer: (*server).exportTranscript},
 	{method: "PUT", path: "/admin/users/{user}/avatar", id: "adminSetUserAvatar", access: feature.Admin, summary: "Set a user's avatar: JPEG, PNG, GIF or WebP; for a backend token",
 		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.User](), also: codes(engine.CodeTooLarge, engine.CodeConflict), admin: true, transfer: (*server).setUserAvatar},
 

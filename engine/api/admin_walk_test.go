@@ -157,6 +157,8 @@ func walkAdminRooms(t *testing.T, admin, bob caller) {
 	admin.do("GET", "/admin/messages/"+m.ID.String(), nil).want(200)
 	admin.do("GET", "/admin/search?q=from:bob", nil).want(200)
 	admin.do("GET", "/admin/users/bob/export", nil).want(200)
+	admin.do("GET", "/admin/transcript/export?user=bob&room=cave&since=2020-01-01T00:00:00Z&until=2999-01-01T00:00:00Z&time_zone=Asia/Tokyo&everything=false", nil).want(200)
+	admin.do("GET", "/admin/transcript/export", nil).refused(422, engine.CodeInvalidField)
 	var found struct{ Items []engine.Message }
 	admin.do("GET", "/admin/messages?user=bob&room=cave&since=2020-01-01T00:00:00Z&until=2999-01-01T00:00:00Z&limit=5", nil).want(200).into(&found)
 	if len(found.Items) == 0 || found.Items[0].ID != m.ID {

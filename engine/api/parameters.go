@@ -25,6 +25,10 @@ var parameters = withFeatureParameters(map[string]parameter{
 	"details":       {"details", "query", "type=boolean", "Add the polls, link previews, quoted messages and mentioned users of the page"},
 	"around":        {"around", "query", "Id", "The messages around this id, with the message itself if it exists"},
 
+	"transcript_user": {"user", "query", "Ref", "A user's id or name: their private and direct rooms, and the threads of public rooms in which they wrote"},
+	"transcript_zone": {"time_zone", "query", "type=string,default=UTC", "The zone of the times on the pages, such as Europe/Berlin"},
+	"everything":      {"everything", "query", "type=boolean", "Add earlier versions, deleted messages and deleted rooms that are still stored; only for the operator"},
+
 	"Klatch-After":  {"Klatch-After", "header", "type=string", "A Klatch-Position: respond from a state at least that new"},
 	"If-None-Match": {"If-None-Match", "header", "type=string", "ETags of responses that the client has stored"},
 })

@@ -1,12 +1,14 @@
 package api
 
 import (
+	"io"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/archive"
 	"github.com/klatch-chat/klatch/internal/features/takeout"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
@@ -19,23 +21,25 @@ const (
 	archiveType = "application/zip"
 )
 
-// exports admits and writes the exports of personal data.
+// exports admits and writes the exports of personal data, and transcripts.
 type exports struct {
 	*takeout.Exporter
-	rate *ratelimit.Limiter[engine.ID]
+	archiver *archive.Archiver
+	rate     *ratelimit.Limiter[engine.ID]
 
 	mu      sync.Mutex
 	running map[engine.ID]bool // by caller
 }
 
 func newExports(c *Config) *exports {
-	var open takeout.OpenFunc
+	var open archive.OpenFunc
 	if c.Files != nil {
 		open = c.Files.Open
 	}
+	archiver := archive.New(open)
 	return &exports{
-		Exporter: takeout.New(c.Engine, features.All, open),
-		rate:     ratelimit.NewLimiter[engine.ID](exportRate, c.Now), running: map[engine.ID]bool{},
+		Exporter: takeout.New(c.Engine, features.All, archiver), archiver: archiver,
+		rate: ratelimit.NewLimiter[engine.ID](exportRate, c.Now), running: map[engine.ID]bool{},
 	}
 }
 
@@ -77,13 +81,27 @@ func (s *server) exportAccount(w http.ResponseWriter, r *request) (reply, error)
 	return reply{}, s.export(w, r, u.ID)
 }
 
-// export sends an archive. An error after the first byte aborts the response.
+// export sends the archive of a user's data.
 func (s *server) export(w http.ResponseWriter, r *request, user engine.ID) error {
+	return s.sendArchive(w, r, "personal-data.zip", func(to io.Writer) error {
+		if r.route.admin {
+			s.startAudit(r)
+			// The operator can read the disk anyway, and may need the export from a node that takes no writes.
+			if _, err := s.engine.Audit(r.Context()); err != nil && !r.who.Operator {
+				return err
+			}
+		}
+		return s.exports.Write(r.Context(), to, r.who, user)
+	})
+}
+
+// sendArchive admits an export, and sends what write writes. An error after the first byte aborts the response.
+func (s *server) sendArchive(w http.ResponseWriter, r *request, name string, write func(io.Writer) error) error {
 	out := &heldResponse{to: flushingWriter{&steadyWriter{ResponseWriter: w, control: http.NewResponseController(w)}}, header: w.Header().Clone()}
 	secure(out.header, fileSecurity)
 	out.header.Set("Cache-Control", "no-store")
 	out.header.Set("Content-Type", archiveType)
-	out.header.Set("Content-Disposition", `attachment; filename="personal-data.zip"`)
+	out.header.Set("Content-Disposition", `attachment; filename="`+name+`"`)
 	if r.Method == http.MethodHead {
 		out.release()
 		return nil
@@ -93,14 +111,7 @@ func (s *server) export(w http.ResponseWriter, r *request, user engine.ID) error
 		return err
 	}
 	defer end()
-	if r.route.admin {
-		s.startAudit(r)
-		// The operator can read the disk anyway, and may need the export from a node that takes no writes.
-		if _, err := s.engine.Audit(r.Context()); err != nil && !r.who.Operator {
-			return err
-		}
-	}
-	err = s.exports.Write(r.Context(), out, r.who, user)
+	err = write(out)
 	if err == nil {
 		return nil
 	}

@@ -38,7 +38,7 @@ func unpack(t *testing.T, body []byte) map[string]string {
 		all[f.Name] = string(content)
 	}
 	for name, content := range all {
-		for _, link := range regexp.MustCompile(`href="([^"]*)"`).FindAllStringSubmatch(content, -1) {
+		for _, link := range regexp.MustCompile(`href="([^"#]+)`).FindAllStringSubmatch(content, -1) {
 			if _, found := all[path.Join(path.Dir(name), link[1])]; !found {
 				t.Errorf("%s links to %s", name, link[1])
 			}
@@ -160,4 +160,46 @@ func TestExportLimits(t *testing.T) {
 	ann.do("GET", "/me/export", nil).refused(429, engine.CodeRateLimited)
 	n.clock.add(time.Hour + time.Second)
 	ann.do("GET", "/me/export", nil).want(200)
+}
+
+// internal/features/transcript tests the content.
+func TestTranscriptIsAuditedFirst(t *testing.T) {
+	t.Parallel()
+	n := newFileNode(t)
+	admin, ann := n.admin(t), n.user(t, "ann")
+	hall, den := ann.room("hall", false).ID.String(), ann.room("den", true).ID.String()
+	ann.postFile(hall, ann.uploaded("plan", "text/plain", []byte("public-file")), "").want(201)
+	ann.post(den, "in-private")
+	const path = "/admin/transcript/export?user=ann&since=2020-01-01T00:00:00Z"
+	newest := func() engine.AuditEntry {
+		entries, _, err := n.engine.AuditEntries(engine.ID{}, 1)
+		must(t, err)
+		return append(entries, engine.AuditEntry{})[0]
+	}
+
+	before := newest()
+	ann.do("GET", path, nil).refused(403, engine.CodeForbidden)
+	admin.do("GET", path+"&everything=true", nil).refused(403, engine.CodeForbidden)
+	admin.do("GET", path+"&room=den", nil).refused(404, engine.CodeNotFound)
+	admin.do("HEAD", path, nil).want(200)
+	if e := newest(); e.ID != before.ID {
+		t.Errorf("nothing was exported, and the audit log has %+v", e)
+	}
+
+	var atFirstByte engine.AuditEntry
+	resume := make(chan struct{})
+	close(resume)
+	w := httptest.NewRecorder()
+	n.handler.ServeHTTP(stalledClient{w, sync.OnceFunc(func() { atFirstByte = newest() }), resume}, admin.request("GET", basePath+path))
+	wantInArchive(t, w.Body.Bytes(), []string{"public-file", "An administrator made"}, []string{"in-private", den})
+	if e := atFirstByte; e.Action != "export_transcript" || e.By != admin.user || e.User != ann.user || e.Details["since"] != "2020-01-01T00:00:00Z" {
+		t.Errorf("at the first byte, the audit log has %+v", e)
+	}
+
+	w = httptest.NewRecorder()
+	n.handler.Operator().ServeHTTP(w, httptest.NewRequest("GET", basePath+path+"&everything=true", nil))
+	wantInArchive(t, w.Body.Bytes(), []string{"public-file", "in-private"}, []string{"An administrator made"})
+	if e := newest(); !e.By.IsZero() || e.Details["everything"] != "true" {
+		t.Errorf("the audit log has %+v", e)
+	}
 }

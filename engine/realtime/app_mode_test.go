@@ -336,7 +336,7 @@ func (w *appWalk) withoutOwnBlocks(p permission, answer string) string {
 	return answer
 }
 
-var exportedBlocks = regexp.MustCompile(`"blocked": \{\s*"rooms": \[[\s",0-9A-Z]*\]|blocked › rooms \d+<td dir="auto">\w{26}`)
+var exportedBlocks = regexp.MustCompile(`"blocked": \{\s*"rooms": \[[\s",0-9A-Z]*\]|blocked › rooms \d+(<[^>]+>)+\w{26}`)
 
 func (w *appWalk) walkFrame(p permission, s *raw) {
 	given, ok := frameFields[p.String()]

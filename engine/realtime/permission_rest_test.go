@@ -140,7 +140,7 @@ func (s *scene) fill(p permission) (path, body string) {
 	if p.name() == "GET /api/v1/users" {
 		path += "?search=author"
 	}
-	if p.name() == "GET /api/v1/admin/messages" {
+	if p.name() == "GET /api/v1/admin/messages" || p.name() == "GET /api/v1/admin/transcript/export" {
 		path += "?user=author"
 	}
 	if p.name() == "DELETE /api/v1/admin/bans" {

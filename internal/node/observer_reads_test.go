@@ -38,6 +38,7 @@ var observedReads = withDeclaredReads(map[string][]string{
 	"getOutgoingWebhook":      {"/admin/outgoing-webhooks/{webhook}"},
 	"listFailedWebhookEvents": {"/admin/outgoing-webhooks/{webhook}/failed"},
 	"adminListMessages":       {"/admin/messages?room={room}", "/admin/messages?user={user}"},
+	"adminExportTranscript":   {"/admin/transcript/export?user={user}", "/admin/transcript/export?since=2000-01-01T00:00:00Z"},
 	"adminListGroupMembers":   {"/admin/groups/" + engine.DerivedID("group", observedGroup).String() + "/members"},
 	"getGroup":                {"/groups/" + engine.DerivedID("group", observedGroup).String()},
 	"listJoinedGroups":        {"/groups/joined?user={user}"},
@@ -226,7 +227,7 @@ func (h *observedHistory) expand(text string) (all []string) {
 func (h *observedHistory) readRoutes(u *observedUser) {
 	for _, name := range slices.Sorted(maps.Keys(observedReads)) {
 		for _, pattern := range observedReads[name] {
-			export := strings.HasSuffix(pattern, "/export")
+			export := strings.Contains(pattern, "/export")
 			if strings.HasPrefix(pattern, "/admin/") && !u.admin || export && !h.chance(50) { // an export reads all histories
 				continue
 			}

@@ -242,7 +242,7 @@ func (table costTable) coverAll(t *testing.T, w *costWorld) {
 var costsBytes = map[string]bool{"uploadFiles": true, "createUpload": true, "getUpload": true, "continueUpload": true, "discardUpload": true, "getFile": true, "getLinkAnimation": true, "getPreview": true, "setAvatar": true, "adminSetUserAvatar": true, "getAvatar": true, "setRoomAvatar": true, "getRoomAvatar": true, "getLogo": true, "adminSetLogo": true, "getEmojiImage": true, "adminSetEmoji": true}
 
 // costsStore are the operations that read all messages of a person, by design. They have limits of their own.
-var costsStore = map[string]bool{"exportMe": true, "adminExportUser": true}
+var costsStore = map[string]bool{"exportMe": true, "adminExportUser": true, "adminExportTranscript": true}
 
 // costOperation is one of the OpenAPI document's.
 type costOperation struct {

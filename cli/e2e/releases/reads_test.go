@@ -13,7 +13,7 @@ var unrecorded = []string{
 	// They describe the running node, not its data.
 	"/healthz", "/readyz", "/openapi.json", "/admin/stats", "/admin/problems", "/admin/presence", "/admin/erasure",
 	// They return archives that have the time of the request.
-	"/me/export", "/admin/users/{user}/export",
+	"/me/export", "/admin/users/{user}/export", "/admin/transcript/export",
 	// It repeats other lists, without the times at which their items expire.
 	"/admin/users/{user}/access",
 	// Their results come from other servers.

@@ -12,8 +12,8 @@ import (
 // of networks, private and direct rooms, holds, and what administrators type into settings. Their entries are
 // built from the fields that are known to be harmless, so a field that is added later stays hidden.
 
-// hiddenActions are left out altogether: a person must not notice a hold.
-var hiddenActions = []string{"hold_room", "release_room", "hold_user", "release_user"}
+// hiddenActions are left out altogether: a person must not notice a hold or a transcript.
+var hiddenActions = []string{"hold_room", "release_room", "hold_user", "release_user", "export_transcript"}
 
 // forModerators returns some entries as a moderator of the server sees them.
 func forModerators(entries []engine.AuditEntry) []engine.AuditEntry {

@@ -34,21 +34,27 @@ var filters = []feature.Parameter{
 	feature.Limit, feature.After,
 }
 
-func listMessages(ctx context.Context, c *feature.Call, _ feature.None) (out MessageList, err error) {
+// ParseFilter reads the parameters user, room, since and until.
+func ParseFilter(e *engine.Engine, q url.Values) (PurgeFilter, error) {
 	var in PurgeRequest
-	if c.Query.Has("user") {
-		in.User = new(c.Query.Get("user"))
+	if q.Has("user") {
+		in.User = new(q.Get("user"))
 	}
-	if c.Query.Has("room") {
-		in.Room = new(c.Query.Get("room"))
+	if q.Has("room") {
+		in.Room = new(q.Get("room"))
 	}
-	if in.After, err = timeParameter(c.Query, "since"); err != nil {
-		return out, err
+	var err error
+	if in.After, err = timeParameter(q, "since"); err != nil {
+		return PurgeFilter{}, err
 	}
-	if in.Before, err = timeParameter(c.Query, "until"); err != nil {
-		return out, err
+	if in.Before, err = timeParameter(q, "until"); err != nil {
+		return PurgeFilter{}, err
 	}
-	f, err := in.filter(c.Engine)
+	return in.filter(e)
+}
+
+func listMessages(ctx context.Context, c *feature.Call, _ feature.None) (out MessageList, err error) {
+	f, err := ParseFilter(c.Engine, c.Query)
 	if err != nil {
 		return out, err
 	}

@@ -64,29 +64,27 @@ func (e *export) account() (a *account, err error) {
 
 func (e *export) memberships() ([]membership, error) {
 	list := []membership{}
-	for after, more := (engine.ID{}), true; more; {
-		err := e.paced(func() error {
-			some, err := e.engine.Store().RoomsOf(e.person.User, after, engine.MaxPage)
-			if err != nil {
-				return err
-			}
-			more = len(some) == engine.MaxPage
-			for _, m := range some {
-				after = m.Room
-				r, err := e.describe(m.Room)
-				if err == nil {
-					list = append(list, membership{r, m.Role})
-				} else if !errors.Is(err, engine.ErrNotFound) {
-					return err
-				}
-			}
-			return nil
-		})
+	for after := (engine.ID{}); ; {
+		if err := e.out.Pace(); err != nil {
+			return nil, err
+		}
+		some, err := e.engine.Store().RoomsOf(e.person.User, after, engine.MaxPage)
 		if err != nil {
 			return nil, err
 		}
+		for _, m := range some {
+			after = m.Room
+			r, err := e.describe(m.Room)
+			if err == nil {
+				list = append(list, membership{r, m.Role})
+			} else if !errors.Is(err, engine.ErrNotFound) {
+				return nil, err
+			}
+		}
+		if len(some) < engine.MaxPage {
+			return list, nil
+		}
 	}
-	return list, nil
 }
 
 func (e *export) settings() (map[string]any, error) {

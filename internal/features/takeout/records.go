@@ -20,11 +20,7 @@ func (e *export) addRecords() error {
 	if e.contents.Limited {
 		return nil
 	}
-	var list []references.Found
-	err := e.paced(func() (err error) {
-		list, err = references.Personal(e.ctx, e.engine, e.person.User)
-		return err
-	})
+	list, err := references.Personal(e.ctx, e.engine, e.person.User)
 	if err != nil {
 		return err
 	}
@@ -32,7 +28,7 @@ func (e *export) addRecords() error {
 	for _, f := range list {
 		all[f.Type.Name] = append(all[f.Type.Name], record{f.Owner.Room, f.Owner.Message, f.Key, without([]byte(f.Value), f.Type.Withheld)})
 	}
-	return e.addJSON("records.json", all)
+	return e.out.AddJSON("records.json", all)
 }
 
 // without removes fields from a value. It returns nil for a malformed one, which an import may contain.

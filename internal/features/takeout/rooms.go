@@ -1,21 +1,14 @@
 package takeout
 
 import (
-	"archive/zip"
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
-)
-
-// A page of the archive ends when it has this many entries or bytes of text.
-const (
-	pageEntries = 1000
-	pageBytes   = 1 << 20
+	"github.com/klatch-chat/klatch/internal/features/archive"
 )
 
 type room struct {
@@ -105,7 +98,7 @@ func (s *scan) entries() int { return len(s.Messages) + len(s.Reactions) }
 
 // ready reports whether the page is to be written.
 func (s *scan) ready() bool {
-	return s.entries() >= pageEntries || s.bytes >= pageBytes || s.entries() > 0 && s.roomDone
+	return s.entries() >= archive.PageEntries || s.bytes >= archive.PageBytes || s.entries() > 0 && s.roomDone
 }
 
 // next returns the message that the next entry is about. It returns false if a list must be continued
@@ -143,7 +136,10 @@ func (e *export) addRooms() error {
 	s.messages.Next = new(engine.MessageRef)
 	s.reactions.Next = new(engine.MessageRef)
 	for !s.ended {
-		if err := e.paced(func() error { return e.step(s) }); err != nil {
+		if err := e.out.Pace(); err != nil {
+			return err
+		}
+		if err := e.step(s); err != nil {
 			return err
 		}
 		if !s.ready() {
@@ -160,7 +156,7 @@ func (e *export) addRooms() error {
 func (e *export) step(s *scan) (err error) {
 	store, user := e.engine.Store(), e.person.User
 	if s.needsMessages() {
-		s.messages, err = store.MessagesBy(e.ctx, engine.AuthorQuery{User: user, After: *s.messages.Next, Limit: pageEntries})
+		s.messages, err = store.MessagesBy(e.ctx, engine.AuthorQuery{User: user, After: *s.messages.Next, Limit: archive.PageEntries})
 		return err
 	}
 	if s.needsReactions() {
@@ -235,7 +231,7 @@ func (e *export) enter(s *scan) (bool, error) {
 func (s *scan) addMessage(m *engine.Message) {
 	own := message{ID: m.ID, At: m.At, EditedAt: m.EditedAt, ReplyTo: m.ReplyTo, Body: m.Body, Data: m.Data}
 	for i, f := range m.Files {
-		path := fmt.Sprintf("rooms/%s/files/%s-%d-%s", m.Room, m.ID, i+1, safeName(f.Name))
+		path := archive.RoomFolder(m.Room) + archive.FilePath(m, i)
 		own.Files = append(own.Files, file{Path: path, Name: f.Name, Type: f.Type, Size: f.Size, Description: f.Description, hash: f.Hash})
 	}
 	s.Messages, s.bytes = append(s.Messages, own), s.bytes+len(m.Body)+len(m.Data)
@@ -256,7 +252,7 @@ func (e *export) addPage(s *scan) error {
 			}
 		}
 	}
-	link := pageLink{Path: fmt.Sprintf("rooms/%s/%d", p.Room.ID, s.pages), Room: p.Room, Messages: len(p.Messages), Reactions: len(p.Reactions)}
+	link := pageLink{Path: archive.RoomFolder(p.Room.ID) + strconv.Itoa(s.pages), Room: p.Room, Messages: len(p.Messages), Reactions: len(p.Reactions)}
 	if len(p.Messages) > 0 {
 		link.From = p.Messages[0].At
 	} else {
@@ -266,16 +262,12 @@ func (e *export) addPage(s *scan) error {
 	e.contents.Messages += link.Messages
 	e.contents.Reactions += link.Reactions
 
-	var html bytes.Buffer
-	if err := e.paced(func() error { return templates().ExecuteTemplate(&html, "room", p) }); err != nil {
-		return err
-	}
-	w, err := e.create(link.Path+".html", zip.Deflate)
+	html, err := e.roomPage(&p)
 	if err != nil {
 		return err
 	}
-	if _, err := html.WriteTo(w); err != nil {
+	if err := e.out.Add(link.Path+".html", html.Bytes()); err != nil {
 		return err
 	}
-	return e.addJSON(link.Path+".json", p)
+	return e.out.AddJSON(link.Path+".json", p)
 }

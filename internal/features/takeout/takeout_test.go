@@ -10,15 +10,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"path/filepath"
-	"strings"
 	"testing"
 	"testing/iotest"
-	"testing/synctest"
-	"time"
-	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/archive"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -43,9 +39,9 @@ func newRoom(t *testing.T) (*engine.Engine, *engine.Identity, engine.ID) {
 	return n.Engine, ann, n.AddRoom("hall", ann)
 }
 
-func readJSON[T any](t *testing.T, archive []byte, name string) (v T) {
+func readJSON[T any](t *testing.T, zipped []byte, name string) (v T) {
 	t.Helper()
-	r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	r, err := zip.NewReader(bytes.NewReader(zipped), int64(len(zipped)))
 	must(t, err)
 	text, err := fs.ReadFile(r, name)
 	must(t, err)
@@ -55,13 +51,13 @@ func readJSON[T any](t *testing.T, archive []byte, name string) (v T) {
 
 func TestPagesHaveEachMessageOnce(t *testing.T) {
 	e, ann, room := newRoom(t)
-	const count = pageEntries + engine.MaxPage + 1
+	const count = archive.PageEntries + engine.MaxPage + 1
 	for i := range count {
 		_, _, err := e.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: fmt.Sprint(i)})
 		must(t, err)
 	}
 	var b bytes.Buffer
-	must(t, New(e, nil, nil).Write(t.Context(), &b, ann, ann.User))
+	must(t, New(e, nil, archive.New(nil)).Write(t.Context(), &b, ann, ann.User))
 	c, next := readJSON[contents](t, b.Bytes(), "contents.json"), 0
 	for _, link := range c.Pages {
 		for _, m := range readJSON[page](t, b.Bytes(), link.Path+".json").Messages {
@@ -97,7 +93,7 @@ func TestMessagesAndReactionsOfSeveralRooms(t *testing.T) {
 	n.AddPost(ann, both, "five")
 
 	var b bytes.Buffer
-	must(t, New(n.Engine, nil, nil).Write(t.Context(), &b, ann, ann.User))
+	must(t, New(n.Engine, nil, archive.New(nil)).Write(t.Context(), &b, ann, ann.User))
 	got := ""
 	for _, link := range readJSON[contents](t, b.Bytes(), "contents.json").Pages {
 		p := readJSON[page](t, b.Bytes(), link.Path+".json")
@@ -130,7 +126,7 @@ func TestFailures(t *testing.T) {
 	good, lost, changed, cut := engine.ID{1}, engine.ID{2}, engine.ID{3}, engine.ID{4}
 	_, _, err := e.Post(t.Context(), ann, engine.NewMessage{Room: room, Attachments: []engine.NewAttachment{{Upload: good}, {Upload: lost}, {Upload: changed}, {Upload: cut}}})
 	must(t, err)
-	x := New(e, nil, func(_ context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
+	x := New(e, nil, archive.New(func(_ context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 		switch {
 		case h == sha256.Sum256(lost[:]):
 			return nil, engine.ErrNotFound
@@ -138,7 +134,7 @@ func TestFailures(t *testing.T) {
 			return content{Reader: iotest.ErrReader(io.ErrUnexpectedEOF)}, nil
 		}
 		return content{Reader: bytes.NewReader(good[:])}, nil
-	})
+	}))
 	var b bytes.Buffer
 	must(t, x.Write(t.Context(), &b, ann, ann.User))
 	c := readJSON[contents](t, b.Bytes(), "contents.json")
@@ -153,41 +149,4 @@ func TestFailures(t *testing.T) {
 	if err := x.Write(t.Context(), io.Discard, &engine.Identity{User: good}, ann.User); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("another user: %v", err)
 	}
-}
-
-// TestLongScan checks that a scan without results rests, and that its client still receives bytes.
-func TestLongScan(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var b bytes.Buffer
-		e := &export{Exporter: New(nil, nil, nil), ctx: t.Context(), out: &trickle{to: &b, last: time.Now()}}
-		e.zip = zip.NewWriter(e.out)
-		_, err := e.out.Write(make([]byte, heldBytes))
-		must(t, err)
-		began := time.Now()
-		for range 300 {
-			must(t, e.paced(func() error { time.Sleep(time.Second); return nil }))
-			if silent := time.Since(e.out.last); silent > 2*idleTime {
-				t.Fatalf("nothing was sent for %s", silent)
-			}
-		}
-		if took := time.Since(began); took != 10*time.Minute || b.Len() == 0 {
-			t.Errorf("five minutes of work took %s, and sent %d bytes", took, b.Len())
-		}
-	})
-}
-
-func FuzzSafeName(f *testing.F) {
-	for _, name := range []string{"", "../../x", `C:\x`, "a. ", "...", "\u202egnp.exe", "%2e#?", "\xff", strings.Repeat("日", 100) + ".png"} {
-		f.Add(name)
-	}
-	f.Fuzz(func(t *testing.T, name string) {
-		safe := safeName(name)
-		if len(safe) > maxName || !utf8.ValidString(safe) || !filepath.IsLocal("1-"+safe) || strings.HasSuffix(safe, ".") ||
-			strings.Contains(safe, "..") || strings.ContainsAny(safe, "/\\:*?\"<>|%# \x00\u202e") {
-			t.Errorf("%q becomes %q", name, safe)
-		}
-		if strings.HasSuffix(name, ".png") && !strings.HasSuffix(safe, ".png") {
-			t.Errorf("%q loses its extension: %q", name, safe)
-		}
-	})
 }

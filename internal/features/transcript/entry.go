@@ -1,0 +1,219 @@
+package transcript
+
+import (
+	"cmp"
+	"encoding/hex"
+	"strings"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/archive"
+	"github.com/klatch-chat/klatch/internal/features/document"
+)
+
+var messageColumns = []string{
+	"time", "utc_offset", "conversation", "username", "name", "kind", "text", "files", "reactions", "edited", "deleted", "deleted_by",
+	"message_id", "reply_to", "user_id", "room_id", "page", "data",
+}
+
+// The values of the column kind.
+const (
+	kindMessage   = "message"
+	kindDeleted   = "deleted message"
+	kindEarlier   = "earlier version"
+	kindContinued = "continued" // the text of the row above
+)
+
+// entry is a message with what the transcript says about it.
+type entry struct {
+	engine.Message
+	author    person
+	reactions string
+	deletedAt engine.Time
+	deletedBy string
+}
+
+// row is the cells that differ between the rows of one message.
+type row struct {
+	at                                               engine.Time
+	kind, text                                       string
+	files, reactions, edited, deleted, deleter, data string
+}
+
+// add adds a message with its files and earlier versions, unless the request leaves it out.
+func (c *conversation) add(m *engine.Message) error {
+	if !c.wants(m) {
+		return nil
+	}
+	if err := c.makeSpace(); err != nil {
+		return err
+	}
+	e, err := c.readEntry(m)
+	if err != nil {
+		return err
+	}
+	shown, err := c.show(e)
+	if err != nil {
+		return err
+	}
+	files, err := c.addFiles(e, shown.Files)
+	if err != nil {
+		return err
+	}
+	c.page.entries = append(c.page.entries, shown)
+	c.page.bytes += len(e.Body) + len(shown.Note) + len(files)
+	c.page.messages++
+	c.contents.Messages++
+
+	r := row{
+		at: e.At, kind: kindMessage, text: e.Body, files: files, reactions: e.reactions,
+		edited: c.timeText(e.EditedAt), deleted: c.timeText(e.deletedAt), deleter: e.deletedBy, data: string(e.Data),
+	}
+	if m.Deleted {
+		r.kind = kindDeleted
+	}
+	if err := c.addRow(e, r); err != nil {
+		return err
+	}
+	if !c.everything || e.EditedAt == 0 {
+		return nil
+	}
+	return c.addVersions(e)
+}
+
+// readEntry completes a message. A deleted one gets back what is still stored of it.
+func (c *conversation) readEntry(m *engine.Message) (*entry, error) {
+	e := &entry{Message: *m}
+	if m.Deleted {
+		d, err := c.store.Deletion(m.Room, m.ID)
+		if err != nil {
+			return nil, err
+		}
+		e.Message = d.Message
+		e.Stream = ""
+		e.deletedAt = d.At
+		e.deletedBy, err = c.actor(d.By)
+		if err != nil {
+			return nil, err
+		}
+	}
+	c.engine.FillStream(&e.Message)
+	var err error
+	e.author, err = c.personOf(m.User)
+	if err != nil {
+		return nil, err
+	}
+	e.reactions, err = c.reactionsTo(&e.Message)
+	if err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// show returns the entry as a page has it.
+func (c *conversation) show(e *entry) (document.Message, error) {
+	shown, err := c.converter.Message(&e.Message)
+	if err != nil {
+		return document.Message{}, err
+	}
+	var notes []string
+	if shown.Author.Deleted {
+		shown.Author.Username = e.author.username
+		shown.Author.Name = cmp.Or(e.author.name, e.author.username, shown.Author.Name)
+		notes = append(notes, "The author's account is deleted.")
+	}
+	if e.deletedAt != 0 {
+		shown.Deleted = true
+		shown.DeletedAt = e.deletedAt.Std()
+		notes = append(notes, "Deleted by "+e.deletedBy+".")
+	}
+	if strings.TrimSpace(e.Body) == "" && len(e.Files) == 0 && (e.deletedAt != 0 || c.room.deleted != 0) {
+		notes = append(notes, "Its content is no longer stored.")
+	}
+	if e.reactions != "" {
+		notes = append(notes, "Reactions: "+e.reactions)
+	}
+	shown.Note = strings.Join(notes, " ")
+	return shown, nil
+}
+
+// addFiles copies an entry's files, and marks those that are missing. It returns a line for each, as SHA256SUMS has it.
+func (c *conversation) addFiles(e *entry, shown []document.File) (string, error) {
+	var lines []string
+	for i, f := range e.Files {
+		path := archive.RoomFolder(e.Room) + archive.FilePath(&e.Message, i)
+		whole, err := c.out.AddFile(path, f.Hash)
+		if err != nil {
+			return "", err
+		}
+		line := hex.EncodeToString(f.Hash[:]) + "  " + path
+		c.contents.Files++
+		if !whole {
+			shown[i].Missing = true
+			c.contents.MissingFiles++
+			line += " (could not be read)"
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n"), nil
+}
+
+// addVersions adds the earlier texts of the page's last entry. They continue on further pages if they fill it.
+func (c *conversation) addVersions(e *entry) error {
+	for after := (engine.ID{}); ; {
+		texts, err := c.store.ReplacedTexts(c.ctx, e.Room, e.ID, after)
+		if err != nil {
+			return err
+		}
+		for _, text := range texts.Items {
+			if err := c.addVersion(e, text); err != nil {
+				return err
+			}
+		}
+		if texts.Next.IsZero() {
+			return nil
+		}
+		after = texts.Next
+		if err := c.out.Pace(); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *conversation) addVersion(e *entry, text engine.ReplacedText) error {
+	const markup = 200 // bytes that a page needs for each version
+	if c.page.bytes >= archive.PageBytes {
+		last := c.page.entries[len(c.page.entries)-1]
+		if err := c.makeSpace(); err != nil {
+			return err
+		}
+		c.page.entries = append(c.page.entries, document.Message{
+			ID: last.ID, Author: last.Author, At: last.At, Note: "These are further versions of the last message on the previous page.",
+		})
+	}
+	last := &c.page.entries[len(c.page.entries)-1]
+	last.Versions = append(last.Versions, document.Version{At: text.At.Std(), Body: text.Body})
+	c.page.bytes += len(text.Body) + markup
+	return c.addRow(e, row{at: text.At, kind: kindEarlier, text: text.Body})
+}
+
+// addRow adds a row of messageColumns, and further ones if its text exceeds a cell.
+func (c *conversation) addRow(e *entry, r row) error {
+	at := r.at.Std().In(c.zone)
+	replyTo := ""
+	if !e.ReplyTo.IsZero() {
+		replyTo = e.ReplyTo.String()
+	}
+	for {
+		text, rest := cutCell(r.text)
+		err := c.messages.add(
+			at.Format(time.DateTime), at.Format("UTC-07:00"), c.label, e.author.username, e.author.name,
+			r.kind, text, r.files, r.reactions, r.edited, r.deleted, r.deleter,
+			e.ID.String(), replyTo, e.User.String(), e.Room.String(), c.path(), r.data,
+		)
+		if err != nil || rest == "" {
+			return err
+		}
+		r = row{at: r.at, kind: kindContinued, text: rest}
+	}
+}
