@@ -16,7 +16,7 @@ import (
 func (w *window) downloadTranscript(t *testing.T) string {
 	t.Helper()
 	w.Eval(`window.saved = window.archive = "";
-		HTMLAnchorElement.prototype.click = function () { window.saved = this.download };
+		HTMLAnchorElement.prototype.click = function () { this.download ? (window.saved = this.download) : HTMLElement.prototype.click.call(this) };
 		URL.createObjectURL = (blob) => {
 			const reader = new FileReader();
 			reader.onload = () => (window.archive = reader.result.split(",")[1]);
