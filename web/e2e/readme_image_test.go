@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 
@@ -37,7 +38,8 @@ func TestReadmeImage(t *testing.T) {
 		team[username] = n.register(t, username, name)
 	}
 	room := teamRooms(team)
-	root := launchTalk(team, room)
+	team["ada"].call("PUT", "/admin/rooms/"+room+"/publication", struct{}{}, nil)
+	launchTalk(team, room)
 	ada.Click("No, thanks")
 	ada.Eval(`document.documentElement.style.setProperty("--sans", "Roboto, system-ui")`)
 	ada.goTo(room)
@@ -50,8 +52,8 @@ func TestReadmeImage(t *testing.T) {
 	desktop := capture()
 	ada.phone()
 	ada.Size(375, 780, "dark")
-	ada.goTo(room + "/thread/" + root)
-	ada.seesInThread("🚀")
+	ada.Run(chromedp.Navigate("http://" + n.addr + "/public/" + room + "/" + time.Now().UTC().Format(time.DateOnly)))
+	ada.Until("see the public page", `document.body.textContent.includes("Join to reply")`)
 	phone := capture()
 
 	ada.Run(chromedp.Navigate("about:blank"))
