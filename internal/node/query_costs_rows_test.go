@@ -272,6 +272,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		}
 		if op.ID == "adminGetOverview" {
 			own.first, own.why = 1<<30, "the first count reads the accounts, the rooms and the posts of 90 days"
+			own = afterCounting(own)
 		}
 		if op.ID == "listPushDevices" {
 			own = costSignIns(own)
@@ -290,6 +291,21 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		}
 	}
 	return rows
+}
+
+// afterCounting lets the overview's first count finish before a repeat. It runs at a low priority, so on a busy
+// machine it outlasts its request.
+func afterCounting(row costRow) costRow {
+	ask := row.ask
+	row.ask = func(n *costNode, i int) costCall {
+		call := ask(n, i)
+		overview := struct{ Counting bool }{Counting: i > 0}
+		for overview.Counting {
+			n.decode(call, &overview) // waits for the count
+		}
+		return call
+	}
+	return row
 }
 
 // call is a row of bob's.
