@@ -9,7 +9,7 @@ import (
 // The tags of each answer; package engine calls a tag a Subject. A commit invalidates a tag
 // whenever one of its answers changes, and sometimes when none does:
 //
-//	AboutUser       User, Credentials, Standing, Blocks, Blocked; unread counts and reactions as that user reads them
+//	AboutUser       User, Credentials, Standing, their BanOf, Blocks, Blocked; unread counts and reactions as that user reads them
 //	AboutRoom       Room, RoomExists, RoomState; Members and their roles, with each one's AboutUser
 //	AboutRole       Role
 //	AboutRoomsOf    RoomsOf, OpenRoomsOf

@@ -192,6 +192,7 @@ func (t *Tx) derive(e *engine.Event) error {
 	case *engine.AccountSet:
 		return t.setAccount(e, p)
 	case *engine.UserBanned:
+		t.invalidate(engine.About(engine.AboutUser, e.User, engine.ID{}))
 		return t.ban(idKey(kindUserBan, e.User), banRecord{e.ID(), p.Reason, p.Until, p.By, p.Lifted})
 	case *engine.NetBanned:
 		return t.ban(textKey(kindNetBan, p.Network), banRecord{e.ID(), p.Reason, p.Until, p.By, p.Lifted})

@@ -62,7 +62,7 @@ func (m *crawledMessage) public() bool {
 	if m.id == "" || !r.published || m.index < r.from && !r.earlier {
 		return false
 	}
-	return !m.removed && !m.open && !m.event && !m.author.deleted && !m.author.waits()
+	return !m.removed && !m.open && !m.event && !m.author.deleted && !m.author.banned && !m.author.waits()
 }
 
 func (m *crawledMessage) publicReplies() int {

@@ -62,7 +62,7 @@ func (h *crawledHistory) plan() []func() {
 	steps := []func(){
 		h.stream, h.vote, h.forward, h.addEventLine,
 		h.arrive, h.arrive, h.arrive, h.arrive, h.trust, h.purge, h.endWaits,
-		h.rename, h.banFromRoom, h.banAndDelete, h.deleteAccount,
+		h.rename, h.ban, h.banFromRoom, h.banAndDelete, h.deleteAccount,
 		h.unpublish, h.republish, h.togglePrivacy, h.hideBriefly, h.archive, h.changeRoomText, h.expire, h.deleteRoom,
 	}
 	steps = append(steps, common...)
@@ -422,6 +422,12 @@ func (h *crawledHistory) anyCulprit() *crawledUser {
 	h.post() // may quote them
 	h.crawlAll()
 	return u
+}
+
+func (h *crawledHistory) ban() {
+	u := oneOf(h.rng, []func() *crawledUser{h.anyCulprit, h.anyNewcomer})()
+	h.must(h.admin, "POST", "/admin/bans", object{"user": u.id, "reason": h.newSecret()})
+	u.banned = true
 }
 
 func (h *crawledHistory) banFromRoom() {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/newcomers"
 	"github.com/klatch-chat/klatch/internal/features/polls"
@@ -25,7 +26,7 @@ type team struct {
 
 // newTeam returns a team whose clock is at 01:00 UTC, so that no test crosses midnight by chance.
 func newTeam(t *testing.T) *team {
-	x := enginetest.NewTeam(t, publish.Feature, moderation.Feature, newcomers.Feature, polls.Feature)
+	x := enginetest.NewTeam(t, publish.Feature, bans.Feature, moderation.Feature, newcomers.Feature, polls.Feature)
 	x.Ahead.Store(int64(time.Until(time.Now().Truncate(24 * time.Hour).Add(25 * time.Hour))))
 	return &team{Team: x, site: newSite(t, x.Engine), admin: x.Managing(engine.ID{})}
 }
@@ -176,6 +177,22 @@ func TestChangesTakeEffectAtOnce(t *testing.T) {
 	x.wantMarkers("after a ban", "zzcommunity")
 	x.Do(x.admin, "adminDeleteRoom", "")
 	x.wantMarkers("without the room")
+}
+
+// A moderator who bans a spammer may leave their posts. Those must not appear when the newcomer's wait ends.
+func TestBannedAuthorsAreHidden(t *testing.T) {
+	x := newTeam(t)
+	x.publish()
+	x.say(x.newcomer("spammer"), "zzspam")
+	x.say(x.Bob, "zzbob")
+	x.wantMarkers("before the bans", "zzbob")
+
+	until := x.Now().Add(2 * engine.DefaultNewcomerWait).Format(time.RFC3339)
+	x.Do(x.admin, "adminAddBan", `{"user":"spammer"}`)
+	x.Do(x.admin, "adminAddBan", `{"user":"bob","until":"`+until+`"}`)
+	x.wantMarkers("during the bans")
+	x.wait(3 * engine.DefaultNewcomerWait)
+	x.wantMarkers("after the wait and one ban", "zzbob")
 }
 
 func TestNewcomersAreHidden(t *testing.T) {

@@ -106,7 +106,23 @@ func (v *view) showsAuthor(user engine.ID) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return !standing.Deleted, nil
+	if standing.Deleted {
+		return false, nil
+	}
+	ban, err := v.e.Store().BanOf(engine.Ban{User: user})
+	if errors.Is(err, engine.ErrNotFound) {
+		return true, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	if !engine.InForce(ban, now) {
+		return true, nil
+	}
+	if ban.Until != 0 {
+		v.valid.endBy(ban.Until.Std())
+	}
+	return false, nil
 }
 
 // message returns a message. If it is not public, the error matches engine.ErrNotFound.
