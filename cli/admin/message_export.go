@@ -53,7 +53,8 @@ func exportTranscript(e *adminCommand) error {
 	if e.Bool("json") {
 		err = terminal.WriteJSON(e.App.Writer, saved)
 	} else {
-		err = e.printf("%s has %d messages and %d files of %d conversations", saved.File, saved.Messages, saved.Files, saved.Conversations)
+		err = e.printf("%s has %s and %s of %s", saved.File,
+			numberOf(saved.Messages, "message"), numberOf(saved.Files, "file"), numberOf(saved.Conversations, "conversation"))
 	}
 	if err != nil {
 		return err
@@ -62,4 +63,12 @@ func exportTranscript(e *adminCommand) error {
 		fmt.Fprintln(e.App.ErrWriter, "klatch: the transcript lacks the rooms that you may not read: for all of them, use --data on the node's machine")
 	}
 	return missingFilesError(saved.MissingFiles)
+}
+
+// numberOf returns a number with its noun, whose plural ends in s.
+func numberOf(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }

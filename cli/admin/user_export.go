@@ -39,7 +39,7 @@ func exportUser(e *adminCommand) error {
 	if c.File = path; e.Bool("json") {
 		err = terminal.WriteJSON(e.App.Writer, c)
 	} else {
-		err = e.printf("%s has the data of %s, with %d messages and %d reactions", path, a.Username, c.Messages, c.Reactions)
+		err = e.printf("%s has the data of %s, with %s and %s", path, a.Username, numberOf(c.Messages, "message"), numberOf(c.Reactions, "reaction"))
 	}
 	if c.Limited {
 		fmt.Fprintln(e.App.ErrWriter, "klatch: the archive lacks settings, and rooms that you may not read: for all of it, use --data on the node's machine")

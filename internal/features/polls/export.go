@@ -6,8 +6,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// ownVote is a vote in a person's export. It lacks the poll's text, which somebody else may have written.
-type ownVote struct {
+// OwnVote is a vote in a person's export. It lacks the poll's text, which somebody else may have written.
+type OwnVote struct {
 	Room    engine.ID `json:"room"`
 	Message engine.ID `json:"message"`
 	Options []int     `json:"options"`
@@ -15,7 +15,7 @@ type ownVote struct {
 
 // personalData looks at every room, as the export of messages does: the user may have left some.
 func personalData(ctx context.Context, e *engine.Engine, user engine.ID) (any, error) {
-	votes, key := []ownVote{}, user.String()
+	votes, key := []OwnVote{}, user.String()
 	for after := (engine.ID{}); ctx.Err() == nil; {
 		rooms, err := e.Store().Rooms(after, engine.MaxPage)
 		if err != nil || len(rooms) == 0 {
@@ -28,7 +28,7 @@ func personalData(ctx context.Context, e *engine.Engine, user engine.ID) (any, e
 			}
 			for _, r := range list {
 				if r.Key == key {
-					votes = append(votes, ownVote{room, r.Owner.Message, r.Value.Options})
+					votes = append(votes, OwnVote{room, r.Owner.Message, r.Value.Options})
 				}
 			}
 			after = room

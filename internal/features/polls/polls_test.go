@@ -103,7 +103,7 @@ func TestEditCannotChangeAVote(t *testing.T) {
 func TestVotesAreExportedUntilThePollIsDeleted(t *testing.T) {
 	ann, bob := openPoll(t, "single")
 	must(t, cast(t, bob, 1))
-	for _, want := range [][]ownVote{{{bob.Room, bob.Message, []int{1}}}, {}} {
+	for _, want := range [][]OwnVote{{{bob.Room, bob.Message, []int{1}}}, {}} {
 		if got, err := personalData(t.Context(), bob.Engine, bob.Who.User); err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%v, %v; want %v", got, err, want)
 		}

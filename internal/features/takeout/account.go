@@ -12,6 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 )
 
@@ -110,12 +111,18 @@ func (e *export) settings() (map[string]any, error) {
 	return all, nil
 }
 
-// settingRows returns each value of the settings with the words that lead to it.
-func (a *account) settingRows() (rows [][2]string) {
+// roomLabels returns the labels of the person's rooms by ID.
+func (a *account) roomLabels() map[string]string {
 	rooms := map[string]string{}
 	for _, m := range a.Memberships {
 		rooms[m.Room.ID.String()] = m.Room.Label
 	}
+	return rooms
+}
+
+// settingRows returns each value of the settings with the words that lead to it, except votes.
+func (a *account) settingRows() (rows [][2]string) {
+	rooms := a.roomLabels()
 	var walk func(path string, v any)
 	walk = func(path string, v any) {
 		switch v := v.(type) {
@@ -133,9 +140,10 @@ func (a *account) settingRows() (rows [][2]string) {
 			rows = append(rows, [2]string{strings.TrimPrefix(path, " › "), cmp.Or(rooms[text], text)})
 		}
 	}
-	var tree any
+	var tree map[string]any
 	text, _ := json.Marshal(a.Settings) // account.json has been written from it
 	_ = json.Unmarshal(text, &tree)
+	delete(tree, polls.Feature.Name)
 	walk("", tree)
 	return rows
 }

@@ -5,9 +5,11 @@ import (
 	"encoding/hex"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/document"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 )
 
 func timeText(t engine.Time) string { return t.Std().UTC().Format("2006-01-02 15:04:05 UTC") }
@@ -61,6 +63,9 @@ func (e *export) indexPage(a *account) *document.Page {
 		table("Memberships", memberships, "Room", "Role"),
 		table("Sessions", sessions, "Signed in", "Expires", "Browser or program"),
 	}
+	if votes := a.voteRows(); len(votes) > 0 {
+		p.Sections = append(p.Sections, table("Votes", votes, "Room", "In a poll of", "Your choice"))
+	}
 	var settings [][]document.Link
 	for _, row := range a.settingRows() {
 		settings = append(settings, cells(row[:]...))
@@ -69,6 +74,22 @@ func (e *export) indexPage(a *account) *document.Page {
 		p.Sections = append(p.Sections, table("Settings and devices", settings, "Setting", "Value"))
 	}
 	return p
+}
+
+// voteRows numbers the options from 1. It lacks their texts, which somebody else may have written.
+func (a *account) voteRows() [][]document.Link {
+	votes, _ := a.Settings[polls.Feature.Name].([]polls.OwnVote)
+	rooms := a.roomLabels()
+	var rows [][]document.Link
+	for _, v := range votes {
+		var choices []string
+		for _, option := range v.Options {
+			choices = append(choices, "option "+strconv.Itoa(option+1))
+		}
+		room := v.Room.String()
+		rows = append(rows, cells(cmp.Or(rooms[room], room), timeText(v.Message.Time()), strings.Join(choices, ", ")))
+	}
+	return rows
 }
 
 func (a *account) profileFacts() []document.Fact {

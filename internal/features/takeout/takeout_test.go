@@ -10,11 +10,14 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"strings"
 	"testing"
 	"testing/iotest"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/archive"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -101,6 +104,25 @@ func TestMessagesAndReactionsOfSeveralRooms(t *testing.T) {
 	}
 	if want := "#a 1 0; #b 0 1; #d 2 2; "; got != want {
 		t.Errorf("the pages are %q, want %q", got, want)
+	}
+}
+
+func TestVotesAreReadable(t *testing.T) {
+	x := enginetest.NewTeam(t, polls.Feature)
+	poll, _, err := x.Post(t.Context(), x.Ann, engine.NewMessage{Room: x.Tea, Body: "Tea?\n- a\n- b\n- c", Data: `{"klatch":{"poll":"multiple"}}`})
+	must(t, err)
+	x.Do(feature.Call{Who: x.Bob, Room: x.Tea, Message: poll.ID}, "voteInPoll", `{"options":[0,2]}`)
+	var b bytes.Buffer
+	must(t, New(x.Engine, []feature.Feature{polls.Feature}, archive.New(nil)).Write(t.Context(), &b, x.Bob, x.Bob.User))
+	r, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	must(t, err)
+	index, err := fs.ReadFile(r, "index.html")
+	must(t, err)
+	_, votes, _ := strings.Cut(string(index), "Your choice")
+	for _, want := range []string{"#tea", timeText(poll.At), "option 1, option 3"} {
+		if !strings.Contains(votes, want) || strings.Contains(votes, "poll 1") {
+			t.Errorf("want only a row with %q in %s", want, votes)
+		}
 	}
 }
 
