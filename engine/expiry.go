@@ -14,8 +14,9 @@ const (
 	// ID. Nothing of such a room expires or is erased.
 	RecordHold = "room.hold"
 	// RecordPersonHold is the type of the server's records that put a person on hold. The key begins with
-	// their ID and "/". Each room that they are or were in is then on hold, if it is direct or has ever been
-	// private. Erasure also keeps the names of the person, and of all who were in those rooms.
+	// their ID and "/". Each room that they are or were in is then on hold, unless it is public and they
+	// cannot have been in it while it was private. Erasure also keeps the names of the person, and of all who
+	// were in those rooms.
 	RecordPersonHold = "hold.person"
 	// RecordHoldExtra is the type of the server's records that add a private or direct room to a hold on a
 	// person. The key begins with the room's ID and "/".

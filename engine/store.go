@@ -110,6 +110,8 @@ type Store interface {
 	// RoomsEverOf lists the rooms that a user is or was in, in order of ID. They include deleted rooms, and
 	// those whose creation has not arrived.
 	RoomsEverOf(user ID) ([]ID, error)
+	// HoldCovers reports whether a hold on a user covers a room: see RecordPersonHold.
+	HoldCovers(user, room ID) (bool, error)
 	// OpenRoomsOf is RoomsOf without archived rooms. It returns errors.ErrUnsupported while the store
 	// lacks its index of rooms.
 	OpenRoomsOf(user, after ID, limit int) ([]Membership, error)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -97,6 +98,15 @@ func (t *Tx) OnHold(room engine.ID) (bool, error) {
 	return t.s.heldForPerson(t, h, room, t.newMembers[room])
 }
 
+// HoldCovers implements engine.Store.
+func (s *Store) HoldCovers(user, room engine.ID) (bool, error) {
+	h, err := s.holds()
+	if err != nil {
+		return false, err
+	}
+	return s.heldForPerson(s, holds{persons: []engine.ID{user}, extra: h.extra}, room, nil)
+}
+
 // heldForPerson reports whether a hold on a person covers a room. joined are its members who are not on the disk yet.
 func (s *Store) heldForPerson(g getter, h holds, room engine.ID, joined []engine.ID) (bool, error) {
 	if len(h.persons) == 0 || room.IsZero() {
@@ -110,10 +120,7 @@ func (s *Store) heldForPerson(g getter, h holds, room engine.ID, joined []engine
 		return true, nil // its members are not known yet. The creation's arrival repeats the erasure
 	}
 	if !r.Private.Value && !r.Direct.Value {
-		_, err := readRecord(g, engine.ID{}, engine.RecordSet{Type: engine.RecordWasPrivate, Key: room.String()})
-		if err != nil {
-			return false, ignoreNotFound(err)
-		}
+		return publicRoomIsHeld(g, h, room, r.Private.Version)
 	}
 	if containsID(h.extra, room) {
 		return true, nil
@@ -122,6 +129,51 @@ func (s *Store) heldForPerson(g getter, h holds, room engine.ID, joined []engine
 		return true, nil
 	}
 	return s.everHadOneOf(room, h.persons)
+}
+
+// publicRoomIsHeld reports whether a held person can have been in a public room while it was private. opened is
+// the last event that made it public.
+func publicRoomIsHeld(g getter, h holds, room, opened engine.ID) (bool, error) {
+	_, err := readRecord(g, engine.ID{}, engine.RecordSet{Type: engine.RecordWasPrivate, Key: room.String()})
+	if err != nil {
+		return false, ignoreNotFound(err)
+	}
+	if containsID(h.extra, room) {
+		return true, nil
+	}
+	for _, person := range h.persons {
+		member, err := readMember(g, room, person)
+		if err != nil {
+			return false, err
+		}
+		if member.version.IsZero() {
+			continue
+		}
+		// The register has only the last change, so a late join may be a return. A late account proves more.
+		account, err := readUserRecord(g, person)
+		if err != nil {
+			return false, err
+		}
+		if member.version.Origin().Imported() || !certainlyAfter(account.Created, opened) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// longestPartition is how long a node is assumed to work at most without another node's events.
+const longestPartition = 7 * 24 * time.Hour
+
+// certainlyAfter reports whether every node that has an event already had an earlier one. A node's events
+// arrive in order. An imported event stands for a past of unknown age.
+func certainlyAfter(event, earlier engine.ID) bool {
+	if event.IsZero() || event.Origin().Imported() {
+		return false
+	}
+	if event.Origin() == earlier.Origin() {
+		return event.Compare(earlier) > 0
+	}
+	return event.Time().Std().Sub(earlier.Time().Std()) > longestPartition
 }
 
 // everHadOneOf reports whether one of some sorted users is or was in a room. It seeks at most once for each

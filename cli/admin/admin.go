@@ -11,7 +11,7 @@ import (
 
 // Command returns klatch admin.
 func Command() *cli.Command {
-	return withUsage("klatch", withTopics(withDeclared(&cli.Command{
+	return withUsage("klatch", withTopics(withHoldChecks(withDeclared(&cli.Command{
 		Name:      "admin",
 		Usage:     "administer a node: users, rooms, messages, the store",
 		UsageText: "klatch admin COMMAND [flags]",
@@ -32,7 +32,7 @@ func Command() *cli.Command {
 			callsCommand(), retentionCommand(), declared("audit"), declared("overview"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
 		},
 		Action: terminal.NoSuchSubcommand,
-	})))
+	}))))
 }
 
 // topics are the sections of klatch admin --help. The library sorts them by title.

@@ -29,6 +29,7 @@
 // entered and deleted too quickly, and a stopped node's directory needs no service.
 //
 //   - Public rooms are not covered: messages expire by room, so one person would stop expiry for everybody.
+//     The exception is a room that was private, unless the person's account is certainly newer than that.
 //   - v0.7.0 knows only holds of rooms. A hold is refused while a member runs an older release.
 //   - An administrator can neither see nor release the holds on themselves.
 //
@@ -104,7 +105,11 @@ var Feature = feature.Feature{
 	}, {
 		ID: "adminHoldRoom", Access: feature.Admin, Summary: "Put a room on hold, also a deleted one: nothing in it expires or is erased",
 		Method: "PUT", Path: "/admin/rooms/{room}/hold", Example: `{"reason":"case 17"}`, Handler: feature.Handle(holdRoom),
-		Command: "room hold", Usage: "keep everything in a room from expiring and from being erased", Samples: []string{`lobby --reason "case 17"`}, Done: "{room} is on hold",
+		Command: "room hold", Usage: "keep everything in a room from expiring and from being erased", Samples: []string{`lobby --case "case 17"`}, Done: "{room} is on hold",
+		Fields: []feature.Parameter{
+			{Name: "reason", Flag: "reason", Usage: "TEXT for other administrators. A room has one hold, so it replaces an earlier text"},
+			{Name: "reason", Flag: "case", Usage: "the TEXT that names the case; the same as --reason"},
+		},
 		Help: "Members do not see the hold, and can still delete and edit: the old text then stays on the disks. Name a deleted room by its id. klatch admin holds lists the holds.",
 	}, {
 		ID: "adminReleaseRoom", Access: feature.Admin, Summary: "Lift a room's hold",
@@ -123,7 +128,8 @@ var Feature = feature.Feature{
 		Method: "POST", Path: "/admin/holds", Example: `{"person":"{newcomer}","case":"case 17"}`, Errors: conflict, Handler: feature.Handle(holdPerson),
 		Command: "user hold", Usage: "keep a person's private and direct rooms from expiring and from being erased", Samples: []string{`ada --case "case 17"`},
 		Help: "It covers the rooms that they have left and those that they enter later, whatever anybody deletes. The person is not told. " +
-			"Their posts in public rooms are not kept: the command names those rooms, and klatch admin room hold keeps them.",
+			"Their posts in public rooms are not kept, unless they may have been in the room while it was private. " +
+			"The command names both kinds of public room, and klatch admin room hold keeps the others.",
 	}, {
 		ID: "adminReleaseUser", Access: feature.Admin, Summary: "Lift the hold on a person for one case",
 		Method: "POST", Path: "/admin/holds/release", Example: `{"person":"{newcomer}","case":"case 17"}`, Errors: conflict, Handler: feature.Handle(releasePerson),

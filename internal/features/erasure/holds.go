@@ -30,7 +30,7 @@ type Hold struct {
 
 // NewHold puts a room on hold. A second one replaces the reason.
 type NewHold struct {
-	Reason string `json:"reason,omitempty" schema:"maxLength=200" flag:"reason" usage:"TEXT for other administrators"` // for other administrators
+	Reason string `json:"reason,omitempty" schema:"maxLength=200"` // for other administrators
 }
 
 func holdOf(from engine.Reader, room engine.ID) (*Hold, error) {

@@ -47,8 +47,19 @@ func (p *PlacedHold) Fields(string) []string {
 		"case", p.Hold.Case,
 		"since", feature.TimeText(p.Hold.At),
 		"kept", fmt.Sprintf("all private and direct rooms that they were in, are in, or enter later (rooms on hold now: %d)", p.KeptRooms),
-		"not kept", "their posts in public rooms. To keep those, hold each room: klatch admin room hold ROOM",
 	}
+	notKept := "their posts in public rooms"
+	if len(p.KeptPublic) > 0 {
+		notKept = "their posts in other public rooms"
+		fields = append(fields, "also kept", "these public rooms, for everybody in them, because the person may have been there while they were private")
+	}
+	for _, r := range p.KeptPublic {
+		fields = append(fields, "kept public room", roomText(r.Room, r.Name, r.Deleted))
+	}
+	if p.MoreKeptPublic > 0 {
+		fields = append(fields, "kept public room", fmt.Sprintf("%d more", p.MoreKeptPublic))
+	}
+	fields = append(fields, "not kept", notKept+". To keep those, hold each room: klatch admin room hold ROOM")
 	for _, r := range p.NotKept {
 		fields = append(fields, "public room", roomText(r.Room, r.Name, r.Deleted))
 	}

@@ -15,7 +15,7 @@ import (
 
 const (
 	maxPersonHolds = 1000
-	maxNotKept     = 100 // rooms that a response names
+	maxNamedRooms  = 100 // in each list of a response
 )
 
 var (
@@ -176,15 +176,19 @@ type PlacedHold struct {
 	Hold PersonHold `json:"hold"`
 	// KeptRooms counts the person's rooms that are on hold now. Those that they enter later follow.
 	KeptRooms int `json:"kept_rooms" schema:"minimum=0"`
-	// NotKept has the public rooms that the person is or was in, or has written in, and that are not on hold.
-	NotKept     []UnheldRoom `json:"not_kept" schema:"maxItems=100"`
-	MoreNotKept int          `json:"more_not_kept,omitempty" schema:"minimum=1"` // how many NotKept omits
+	// KeptPublic has the public rooms that this hold covers, because the person may have been in them while they
+	// were private. Nothing in them expires or is erased, for anybody.
+	KeptPublic     []PublicRoomOfPerson `json:"kept_public" schema:"maxItems=100"`
+	MoreKeptPublic int                  `json:"more_kept_public,omitempty" schema:"minimum=1"` // how many KeptPublic omits
+	// NotKept has the other public rooms that the person is or was in, or has written in, unless they have a hold of their own.
+	NotKept     []PublicRoomOfPerson `json:"not_kept" schema:"maxItems=100"`
+	MoreNotKept int                  `json:"more_not_kept,omitempty" schema:"minimum=1"` // how many NotKept omits
 	// Warning says why a node may learn of the hold too late.
 	Warning string `json:"warning,omitempty"`
 }
 
-// UnheldRoom is a public room that a hold on a person does not cover.
-type UnheldRoom struct {
+// PublicRoomOfPerson is a public room that a held person is or was in, or has written in.
+type PublicRoomOfPerson struct {
 	Room    engine.ID `json:"room"`
 	Name    string    `json:"name"` // empty for a deleted room
 	Deleted bool      `json:"deleted,omitempty"`
@@ -232,11 +236,13 @@ func holdPerson(ctx context.Context, c *feature.Call, in NewPersonHold) (PlacedH
 		return PlacedHold{}, err
 	}
 	placed := PlacedHold{
-		Hold:    PersonHold{User: person.ID, Username: person.Username, Deleted: standing.Deleted, Case: hold.Case, By: hold.By, At: hold.At},
-		NotKept: []UnheldRoom{}, Warning: absentMembers(members),
+		Hold:       PersonHold{User: person.ID, Username: person.Username, Deleted: standing.Deleted, Case: hold.Case, By: hold.By, At: hold.At},
+		KeptPublic: []PublicRoomOfPerson{}, NotKept: []PublicRoomOfPerson{}, Warning: absentMembers(members),
 	}
-	if err := placed.addRooms(c, rooms); err != nil {
-		return PlacedHold{}, err
+	for _, r := range rooms {
+		if err := placed.addRoom(c.Engine.Store(), r.id); err != nil {
+			return PlacedHold{}, err
+		}
 	}
 	return placed, nil
 }
@@ -259,7 +265,8 @@ func personToHold(ctx context.Context, c *feature.Call, ref string) (engine.User
 	if person.ID == c.Who.User {
 		return engine.User{}, errOwnHold
 	}
-	return person, nil
+	person, _, err = withLastNames(c.Engine.Store(), person.ID)
+	return person, err
 }
 
 // auditPerson names the account in the audit log by its ID, which also hides the entry from that account.
@@ -294,25 +301,38 @@ func writeHold(u *engine.Update, key string, hold personHold, rooms []personRoom
 	return hold, personHolds.Set(u, server, key, hold)
 }
 
-func (p *PlacedHold) addRooms(c *feature.Call, rooms []personRoom) error {
-	from := c.Engine.Store()
-	for _, r := range rooms {
-		held, err := from.OnHold(r.id)
-		if err != nil {
-			return err
-		}
-		switch {
-		case held:
-			p.KeptRooms++
-		case len(p.NotKept) == maxNotKept:
-			p.MoreNotKept++
-		default:
-			room, err := from.Room(r.id)
-			if engine.IgnoreNotFound(err) != nil {
-				return err
-			}
-			p.NotKept = append(p.NotKept, UnheldRoom{Room: r.id, Name: room.Name, Deleted: err != nil})
-		}
+// addRoom counts one of the person's rooms, and names it if it is public. Holds on other people do not count.
+func (p *PlacedHold) addRoom(from engine.Store, id engine.ID) error {
+	covered, err := from.HoldCovers(p.Hold.User, id)
+	if err != nil {
+		return err
+	}
+	own, err := holdOf(from, id)
+	if err != nil {
+		return err
+	}
+	if covered || own != nil {
+		p.KeptRooms++
+	}
+	state, err := from.RoomState(id)
+	if err != nil || state.Private || state.Direct {
+		return engine.IgnoreNotFound(err) // its creation may be on its way
+	}
+	room, err := from.Room(id)
+	if engine.IgnoreNotFound(err) != nil {
+		return err
+	}
+	named := PublicRoomOfPerson{Room: id, Name: room.Name, Deleted: err != nil}
+	switch {
+	case covered && len(p.KeptPublic) == maxNamedRooms:
+		p.MoreKeptPublic++
+	case covered:
+		p.KeptPublic = append(p.KeptPublic, named)
+	case own != nil:
+	case len(p.NotKept) == maxNamedRooms:
+		p.MoreNotKept++
+	default:
+		p.NotKept = append(p.NotKept, named)
 	}
 	return nil
 }
@@ -354,10 +374,11 @@ func containsID(sorted []engine.ID, id engine.ID) bool {
 	return found
 }
 
-// roomsWrittenIn lists the rooms that have a message of a person, in order of ID. It reads one message of each.
+// roomsWrittenIn lists the rooms that have a message of a person, also a deleted one, in order of ID. It reads
+// one message of each.
 func roomsWrittenIn(ctx context.Context, e *engine.Engine, person engine.ID) ([]engine.ID, error) {
 	var rooms []engine.ID
-	query := engine.AuthorQuery{User: person, Limit: 1}
+	query := engine.AuthorQuery{User: person, Deleted: true, Limit: 1}
 	for {
 		page, err := e.Store().MessagesBy(ctx, query)
 		if err != nil {
@@ -384,7 +405,8 @@ type PersonRelease struct {
 	// Person is an id or a username. A name stands for the account on hold that has or had it.
 	Person string `json:"person" arg:"USER"`
 	// Case may be omitted if the person has only one hold.
-	Case string `json:"case,omitempty" schema:"maxLength=200" audit:"keep" flag:"case" usage:"the TEXT of the case; required if the person has several holds"`
+	Case   string `json:"case,omitempty" schema:"maxLength=200" audit:"keep" flag:"case" usage:"the TEXT of the case; required if the person has several holds"`
+	DryRun bool   `json:"dry_run,omitempty"` // change nothing, and return what a release would
 }
 
 // ReleasedHold is the result of a release.
@@ -409,6 +431,9 @@ func releasePerson(ctx context.Context, c *feature.Call, in PersonRelease) (Rele
 	at := slices.IndexFunc(holds, func(h PersonHold) bool { return caseText == "" || h.key == holdKey(h.User, caseText) })
 	if at < 0 {
 		return ReleasedHold{Remaining: holds}, unchanged(ctx, c)
+	}
+	if in.DryRun {
+		return ReleasedHold{Released: true, Remaining: slices.Delete(holds, at, at+1)}, unchanged(ctx, c)
 	}
 	auditPerson(c, holds[at].User, holds[at].Case)
 	if err := c.Update(ctx, func(u *engine.Update) error { return removeHold(u, holds[at].key) }); err != nil {

@@ -9,7 +9,8 @@ import (
 )
 
 // FindPerson is Engine.FindUser for an administrator, but also finds a deleted account by its name while it is
-// on hold. Such an account has its last names. A name that stands for several accounts returns a conflict.
+// on hold. Only such an account has its last names, unless the operator asks. A name that stands for several
+// accounts returns a conflict.
 func FindPerson(e *engine.Engine, who *engine.Identity, ref string) (engine.User, error) {
 	ref = strings.TrimPrefix(ref, "@")
 	holds, err := personHoldsFor(e.Store(), who)
@@ -31,6 +32,10 @@ func FindPerson(e *engine.Engine, who *engine.Identity, ref string) (engine.User
 	id, err := onlyOne(e.Store(), candidates)
 	if err != nil {
 		return engine.User{}, err
+	}
+	held := slices.ContainsFunc(holds, func(h PersonHold) bool { return h.User == id })
+	if !held && !who.Operator {
+		return e.Store().User(id)
 	}
 	u, _, err := withLastNames(e.Store(), id)
 	return u, err

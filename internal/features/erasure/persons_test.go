@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/residue"
@@ -41,9 +42,11 @@ func (x team) release(person, caseText string) ReleasedHold {
 	return released
 }
 
-func notKept(placed PlacedHold) string {
+func notKept(placed PlacedHold) string { return roomNames(placed.NotKept) }
+
+func roomNames(list []PublicRoomOfPerson) string {
 	var names []string
-	for _, r := range placed.NotKept {
+	for _, r := range list {
 		names = append(names, r.Name)
 	}
 	slices.Sort(names)
@@ -131,13 +134,91 @@ func TestPersonHoldCoversTheirRooms(t *testing.T) {
 	x.eraseLeaves("", held)
 }
 
+func (x team) makePublic(room engine.ID) {
+	x.T.Helper()
+	_, _, err := rooms.UpdateRoom(x.T.Context(), x.Engine, x.Ann, room, engine.RoomChange{Private: new(false)})
+	x.Must(err)
+}
+
+func (x team) join(user, room engine.ID) {
+	x.T.Helper()
+	x.Succeeds(rooms.SetMember(x.T.Context(), x.Engine, x.Ann, room, user, engine.RoleMember))
+}
+
+func TestPersonHoldCoversPublicRoomsOnlyIfTheyCanHaveBeenInThePrivateOne(t *testing.T) {
+	x := newTeam(t)
+	help := addPrivate(t, x.Node, "help", x.Ann)
+	x.makePublic(help)
+	victor := x.AddUser("victor")
+	x.join(victor.User, help)
+	returned := addPrivate(t, x.Node, "returned", x.Ann, victor)
+	x.Succeeds(rooms.Leave(t.Context(), x.Engine, victor, returned))
+	x.makePublic(returned)
+	x.join(victor.User, returned)
+	foreign := addPrivate(t, x.Node, "foreign", x.Ann)
+	x.makePublic(foreign)
+	x.postAndDelete(x.Ann, help, "zqhelp")
+	x.postAndDelete(x.Ann, returned, "zqreturned")
+	x.postAndDelete(x.Ann, foreign, "zqforeign")
+
+	placed := x.hold("victor", "17")
+	if roomNames(placed.KeptPublic) != "returned" || notKept(placed) != "general help" || placed.KeptRooms != 1 {
+		t.Errorf("the hold reports %+v", placed)
+	}
+	if text := strings.Join(placed.Fields(""), ": "); !strings.Contains(text, "kept public room: returned: not kept: their posts in other public rooms") {
+		t.Errorf("the command prints %s", text)
+	}
+	x.eraseLeaves("zqreturned", "zqhelp zqforeign")
+}
+
+// A node that is cut off still treats a room as private, and adds a new account to it.
+func TestPersonHoldCoversARoomThatWasOpenedElsewhere(t *testing.T) {
+	x := newTeam(t)
+	room := addPrivate(t, x.Node, "den", x.Ann)
+	other := enginetest.Open(t, engine.Config{})
+	other.Learn(x.Node)
+	x.makePublic(room)
+	victor := other.AddUser("victor")
+	other.Succeeds(rooms.SetMember(t.Context(), other.Engine, x.Ann, room, victor.User, engine.RoleMember))
+	x.Learn(other)
+	if placed := x.hold("victor", "17"); roomNames(placed.KeptPublic) != "den" {
+		t.Errorf("the hold reports %+v", placed)
+	}
+}
+
+func TestOnlyAHoldRevealsTheNameOfADeletedAccount(t *testing.T) {
+	x := newTeam(t)
+	gone := x.AddUser("zqgone").User
+	x.deleteAccount(gone)
+	root := x.Managing(engine.ID{})
+	reveals := func() bool {
+		u, err := FindPerson(x.Engine, x.Root, gone.String())
+		x.Must(err)
+		seen := fmt.Sprint(u) + x.Do(root, "adminListHolds", "") + x.Do(root, "adminListAudit", "")
+		for _, input := range []string{holdInput(gone.String(), "other"), fmt.Sprintf(`{"person":%q,"dry_run":true}`, gone)} {
+			seen += fmt.Sprint(x.Try(root, "adminReleaseUser", input))
+		}
+		seen += fmt.Sprint(x.Try(root, "adminHoldUser", holdInput(gone.String(), "")))
+		return strings.Contains(seen, "zqgone")
+	}
+	if reveals() {
+		t.Error("the name is revealed without a hold")
+	}
+	if placed := x.Do(root, "adminHoldUser", holdInput(gone.String(), "17")); !strings.Contains(placed, "zqgone") || !reveals() {
+		t.Errorf("the hold lacks the name: %s", placed)
+	}
+	if released := x.Do(root, "adminReleaseUser", holdInput(gone.String(), "17")); strings.Contains(released, "zqgone") || reveals() {
+		t.Errorf("the name is revealed after the release: %s", released)
+	}
+}
+
 // An import writes the messages of people who had left a room, and no membership.
 func TestPersonHoldCoversRoomsWithoutMembership(t *testing.T) {
 	x := newTeam(t)
 	room := addPrivate(t, x.Node, "imported", x.Ann)
-	x.Succeeds(x.Write(t.Context(), func(b *engine.Batch) error {
-		return b.Append(&engine.Event{Kind: engine.KindPosted, Room: room, User: x.Cyd.User, Payload: &engine.Posted{Body: "zqimported"}})
-	}))
+	imported := &engine.Event{Kind: engine.KindPosted, Room: room, User: x.Cyd.User, Payload: &engine.Posted{Body: "zqimported"}}
+	x.Succeeds(x.Write(t.Context(), func(b *engine.Batch) error { return b.Append(imported) }))
+	x.Succeeds(messageadmin.AdminDeleteMessage(t.Context(), x.Engine, x.Root, imported.ID()))
 	x.hold("cyd", "one")
 	if placed := x.hold("cyd", "two"); placed.KeptRooms != 1 || notKept(placed) != "general" {
 		t.Errorf("the hold reports %+v", placed)

@@ -2629,6 +2629,8 @@ export interface PersonRelease {
   person: string;
   /** May be omitted if the person has only one hold */
   case?: string;
+  /** Change nothing, and return what a release would */
+  dry_run?: boolean;
 }
 
 /** A pinned message */
@@ -2654,8 +2656,12 @@ export interface PlacedHold {
   hold: PersonHold;
   /** Counts the person's rooms that are on hold now. Those that they enter later follow */
   kept_rooms: number;
-  /** Has the public rooms that the person is or was in, or has written in, and that are not on hold */
-  not_kept: UnheldRoom[];
+  /** Has the public rooms that this hold covers, because the person may have been in them while they were private. Nothing in them expires or is erased, for anybody */
+  kept_public: PublicRoomOfPerson[];
+  /** Has the other public rooms that the person is or was in, or has written in, unless they have a hold of their own */
+  not_kept: PublicRoomOfPerson[];
+  /** How many KeptPublic omits */
+  more_kept_public?: number;
   /** How many NotKept omits */
   more_not_kept?: number;
   /** Says why a node may learn of the hold too late */
@@ -2774,6 +2780,14 @@ export interface ProviderMove {
 export interface ProviderMoveList {
   items: ProviderMove[];
   next: null;
+}
+
+/** A public room that a held person is or was in, or has written in */
+export interface PublicRoomOfPerson {
+  room: string;
+  /** Empty for a deleted room */
+  name: string;
+  deleted?: boolean;
 }
 
 /** A room that anybody can read on the web */
@@ -4177,14 +4191,6 @@ export interface URLsToSign {
   urls: string[];
   /** The most seconds that the URLs last; default 3600 */
   expires_in?: number;
-}
-
-/** A public room that a hold on a person does not cover */
-export interface UnheldRoom {
-  room: string;
-  /** Empty for a deleted room */
-  name: string;
-  deleted?: boolean;
 }
 
 /** A form with files, whatever their fields are called */
