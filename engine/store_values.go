@@ -31,7 +31,7 @@ type AuthorPage struct {
 type Deletion struct {
 	Message Message
 	At      Time
-	By      ID // zero: the operator
+	By      ID // zero if unknown: the operator, an import, or a job that anybody may have started
 }
 
 // ReplacedText is a text that a message had before an edit.

@@ -71,12 +71,6 @@ func (c *conversation) beginPage() {
 			path := archive.FilePath(m, index)
 			return path, path
 		},
-		Quote: func(quoted *engine.Message) (url string, ok bool) {
-			if c.page.has(quoted.ID) {
-				return "#" + document.Anchor(quoted.ID), true
-			}
-			return "", c.wants(quoted)
-		},
 	}
 }
 

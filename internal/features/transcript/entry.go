@@ -24,13 +24,20 @@ const (
 	kindContinued = "continued" // the text of the row above
 )
 
+// The store has only the present votes and reactions of a message. Finding removed ones would need a scan of the log.
+const (
+	removedVotes = "Votes and reactions are as they stood at the export. Those that were changed or withdrawn are missing, " +
+		"and so may be those of deleted and banned accounts."
+	whereRemovedVotesAre = `Until they are erased, the server's operator finds them with "klatch admin export --everything".`
+)
+
 // entry is a message with what the transcript says about it.
 type entry struct {
 	engine.Message
 	author    person
 	reactions string
 	deletedAt engine.Time
-	deletedBy string
+	deletedBy string // "" if the event names nobody
 }
 
 // row is the cells that differ between the rows of one message.
@@ -92,7 +99,7 @@ func (c *conversation) readEntry(m *engine.Message) (*entry, error) {
 		e.Message = d.Message
 		e.Stream = ""
 		e.deletedAt = d.At
-		e.deletedBy, err = c.actor(d.By)
+		e.deletedBy, err = c.deleter(d)
 		if err != nil {
 			return nil, err
 		}
@@ -116,7 +123,23 @@ func (c *conversation) show(e *entry) (document.Message, error) {
 	if err != nil {
 		return document.Message{}, err
 	}
+	shown.Quote, err = c.quote(&e.Message)
+	if err != nil {
+		return document.Message{}, err
+	}
 	var notes []string
+	switch {
+	case shown.Poll == nil:
+	case e.deletedAt != 0 || c.room.deleted != 0: // totals of zero would be false
+		shown.Poll = nil
+		shown.Body, err = c.converter.Text(e.Body)
+		if err != nil {
+			return document.Message{}, err
+		}
+		notes = append(notes, "This was a poll, and its votes were deleted with it. "+whereRemovedVotesAre)
+	default:
+		notes = append(notes, removedVotes+" "+whereRemovedVotesAre)
+	}
 	if shown.Author.Deleted {
 		shown.Author.Username = e.author.username
 		shown.Author.Name = cmp.Or(e.author.name, e.author.username, shown.Author.Name)
@@ -125,7 +148,7 @@ func (c *conversation) show(e *entry) (document.Message, error) {
 	if e.deletedAt != 0 {
 		shown.Deleted = true
 		shown.DeletedAt = e.deletedAt.Std()
-		notes = append(notes, "Deleted by "+e.deletedBy+".")
+		notes = append(notes, e.deletionNote())
 	}
 	if strings.TrimSpace(e.Body) == "" && len(e.Files) == 0 && (e.deletedAt != 0 || c.room.deleted != 0) {
 		notes = append(notes, "Its content is no longer stored.")
@@ -135,6 +158,26 @@ func (c *conversation) show(e *entry) (document.Message, error) {
 	}
 	shown.Note = strings.Join(notes, " ")
 	return shown, nil
+}
+
+// deleter names the account that deleted a message, or returns "". An event without an account need not be the
+// operator's: jobs write the same for a ban and for the deletion of one's own account, and so do imports.
+func (x *export) deleter(d engine.Deletion) (string, error) {
+	if d.By.IsZero() {
+		return "", nil
+	}
+	p, err := x.readPerson(d.By)
+	if err != nil {
+		return "", err
+	}
+	return p.String(), nil
+}
+
+func (e *entry) deletionNote() string {
+	if e.deletedBy == "" {
+		return "The deletion does not record who caused it."
+	}
+	return "Deleted by " + e.deletedBy + "."
 }
 
 // addFiles copies an entry's files, and marks those that are missing. It returns a line for each, as SHA256SUMS has it.

@@ -86,7 +86,7 @@ func (x *export) addIndex() error {
 
 // requestFacts says who has exported what, and when.
 func (x *export) requestFacts() ([]document.Fact, error) {
-	by, err := x.actor(x.who.User)
+	by, err := x.exporter()
 	if err != nil {
 		return nil, err
 	}
@@ -138,10 +138,12 @@ func (x *export) included() []document.Fact {
 	if !x.filter.User.IsZero() {
 		facts = append(facts,
 			document.Fact{Name: "Private and direct rooms", Value: "Everybody's messages in the rooms that the person is or was in, also from before they joined and after they left."},
-			document.Fact{Name: "Public rooms", Value: "The person's messages, the replies to them, and each message that they replied to with all its replies."})
+			document.Fact{Name: "Public rooms", Value: "The person's messages, the replies to them, and each message that they replied to with all its replies. " +
+				"That includes the threads in which the person's own message has been deleted."})
 	}
 	if x.everything {
-		facts = append(facts, document.Fact{Name: "Edits and deletions", Value: "Earlier versions, deleted messages and deleted rooms, as far as the server still stores them."})
+		facts = append(facts, document.Fact{Name: "Edits and deletions", Value: "Earlier versions, deleted messages and deleted rooms, as far as the server still stores them. " +
+			"A deletion names nobody if the operator or an import made it, or if the server made it for a ban or for the deletion of an account, even one's own."})
 	}
 	return facts
 }
@@ -156,7 +158,8 @@ func (x *export) leftOut() []document.Fact {
 	}
 	return append(facts,
 		document.Fact{Name: "No longer stored", Value: "Messages that have expired, and deleted or replaced content that has been erased."},
-		document.Fact{Name: "Details", Value: "Who has read what, single votes in polls, removed reactions, previews of links, earlier names, and the audio and video of calls."},
+		document.Fact{Name: "Removed votes and reactions", Value: removedVotes + " " + whereRemovedVotesAre},
+		document.Fact{Name: "Details", Value: "Who has read what, who has voted for what, previews of links, earlier names, and the audio and video of calls."},
 		document.Fact{Name: "Empty rooms", Value: "Rooms without a selected message."})
 }
 

@@ -48,6 +48,7 @@ func (c *conversation) addList(read func(engine.Range) (engine.Page, error)) err
 
 // addThreads adds the threads of the room in which the person wrote, each at their first message in it. A thread is
 // a message and the replies to it, so a reply can be in two. The store tells what was added, which needs no memory.
+// The person's deleted messages count too, or they could take other people's words out of their transcript.
 func (c *conversation) addThreads(own *ownMessages) error {
 	for {
 		ref, more, err := own.peek()
@@ -63,7 +64,7 @@ func (c *conversation) addThreads(own *ownMessages) error {
 
 // addThreadsAround adds the thread to which one of the person's messages replies, and the one that it begins.
 func (c *conversation) addThreadsAround(id engine.ID) error {
-	m, err := c.wanted(id)
+	m, err := c.readInPeriod(id)
 	if err != nil || m == nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func (c *conversation) addThreadOfReply(reply *engine.Message) error {
 
 // addRoot adds the first message of a thread, unless it is a reply in another of the person's threads.
 func (c *conversation) addRoot(id engine.ID) error {
-	root, err := c.wanted(id)
+	root, err := c.readInPeriod(id)
 	if err != nil || root == nil {
 		return err
 	}
@@ -110,10 +111,10 @@ func (c *conversation) addReplies(root engine.ID) error {
 	})
 }
 
-// wroteIn reports whether the transcript has a message of the person that is a thread's root, or a reply before
+// wroteIn reports whether the period has a message of the person that is a thread's root, or a reply before
 // an ID. It reads backwards, so the calls for all their replies together read the thread about once.
 func (c *conversation) wroteIn(rootID, before engine.ID) (bool, error) {
-	root, err := c.wanted(rootID)
+	root, err := c.readInPeriod(rootID)
 	if err != nil {
 		return false, err
 	}
@@ -129,7 +130,7 @@ func (c *conversation) wroteIn(rootID, before engine.ID) (bool, error) {
 			return false, err
 		}
 		for i := range page.Items {
-			if m := &page.Items[i]; m.User == c.filter.User && c.wants(m) {
+			if m := &page.Items[i]; m.User == c.filter.User && c.inPeriod(m) {
 				return true, nil
 			}
 		}
@@ -140,8 +141,8 @@ func (c *conversation) wroteIn(rootID, before engine.ID) (bool, error) {
 	}
 }
 
-// wanted returns a message of the room; nil if it is gone, or the request leaves it out.
-func (c *conversation) wanted(id engine.ID) (*engine.Message, error) {
+// readInPeriod returns a message of the room, also a deleted one; nil if it is gone, or outside the period.
+func (c *conversation) readInPeriod(id engine.ID) (*engine.Message, error) {
 	if err := c.beforeRead(c.room.ID); err != nil {
 		return nil, err
 	}
@@ -149,13 +150,13 @@ func (c *conversation) wanted(id engine.ID) (*engine.Message, error) {
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, nil
 	}
-	if err != nil || !c.wants(&m) {
+	if err != nil || !c.inPeriod(&m) {
 		return nil, err
 	}
 	return &m, nil
 }
 
-// ownMessages lists the person's messages in the period, room by room.
+// ownMessages lists the person's messages in the period, also deleted ones, room by room.
 type ownMessages struct {
 	*export
 	page engine.AuthorPage // listed and not taken yet, and where the list continues
@@ -176,7 +177,7 @@ func (o *ownMessages) peek() (engine.MessageRef, bool, error) {
 		}
 		f := o.filter
 		page, err := o.store.MessagesBy(o.ctx, engine.AuthorQuery{
-			User: f.User, Room: f.Room, Since: f.After, Until: f.Before, Deleted: o.everything, After: *o.page.Next, Limit: 1000,
+			User: f.User, Room: f.Room, Since: f.After, Until: f.Before, Deleted: true, After: *o.page.Next, Limit: 1000,
 		})
 		if err != nil {
 			return engine.MessageRef{}, false, err

@@ -83,12 +83,12 @@ func (c *conversation) personOf(id engine.ID) (person, error) {
 	return p, nil
 }
 
-// actor names who has done something; the zero ID is the operator.
-func (x *export) actor(id engine.ID) (string, error) {
-	if id.IsZero() {
+// exporter names the caller.
+func (x *export) exporter() (string, error) {
+	if x.who.Operator {
 		return "the server's operator", nil
 	}
-	p, err := x.readPerson(id)
+	p, err := x.readPerson(x.who.User)
 	return p.String(), err
 }
 
@@ -157,13 +157,13 @@ func (c *conversation) addParticipant(id engine.ID) (string, error) {
 	}
 	text := p.String()
 	if role == engine.RoleNone {
-		text += ", left " + c.timeText(changed)
+		text += ", a member until " + c.timeText(changed) // they left, or somebody removed them
 	}
 	deleted := ""
 	if p.deleted {
 		deleted = "yes"
 	}
-	return text, c.participants.add(c.label, p.username, p.name, cmp.Or(role.String(), "left"), c.timeText(changed), deleted, id.String(), c.room.ID.String())
+	return text, c.participants.add(c.label, p.username, p.name, cmp.Or(role.String(), "former member"), c.timeText(changed), deleted, id.String(), c.room.ID.String())
 }
 
 // reactionsTo returns a message's reactions with their people.

@@ -65,7 +65,7 @@ func ParseRequest(e *engine.Engine, who *engine.Identity, query url.Values) (*Re
 
 func (r *Request) parseFilter(query url.Values) error {
 	if query.Has("user") {
-		person, err := r.findPerson(query.Get("user"))
+		person, err := erasure.FindPerson(r.engine, r.who, query.Get("user"))
 		if err != nil {
 			return feature.Unknown("user", "user", err)
 		}
@@ -89,20 +89,6 @@ func (r *Request) parseFilter(query url.Values) error {
 	return nil
 }
 
-// findPerson returns an account. An administrator gets the names of a deleted one only while it is on hold, which is
-// when its name finds it.
-func (r *Request) findPerson(ref string) (engine.User, error) {
-	person, err := erasure.FindPerson(r.engine, r.who, ref)
-	if err != nil || r.who.Operator {
-		return person, err
-	}
-	named, err := erasure.FindPerson(r.engine, r.who, person.Username)
-	if err == nil && named.ID == person.ID {
-		return person, nil
-	}
-	return r.engine.Store().User(person.ID)
-}
-
 // AuditEntry returns what the audit log says about the transcript.
 func (r *Request) AuditEntry() engine.AuditEntry {
 	details := map[string]string{"until": r.filter.Before.Std().UTC().Format(time.RFC3339)}
@@ -117,5 +103,9 @@ func (r *Request) AuditEntry() engine.AuditEntry {
 
 // wants reports whether a message belongs in the transcript, if its conversation does.
 func (r *Request) wants(m *engine.Message) bool {
-	return m.At >= r.filter.After && m.At < r.filter.Before && (r.everything || !m.Deleted)
+	return r.inPeriod(m) && (r.everything || !m.Deleted)
+}
+
+func (r *Request) inPeriod(m *engine.Message) bool {
+	return m.At >= r.filter.After && m.At < r.filter.Before
 }

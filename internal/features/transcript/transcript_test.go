@@ -49,7 +49,7 @@ func TestConversationsOfAPerson(t *testing.T) {
 	u.wantNowhere("unrelated", "foreign")
 	u.wantIn("index.html", "the server", "operator", "@ann", "Direct messages of @ann, @bob", "outside those threads")
 	u.wantIn(firstPage(direct), "👍 by @ann", "contract ü.pdf", fmt.Sprintf("%x", received.Files[0].Hash))
-	u.wantIn(firstPage(left), "@ann", ", left 20")
+	u.wantIn(firstPage(left), "@ann", ", a member until 20")
 	u.wantIn(archive.RoomFolder(direct)+archive.FilePath(&received, 0), "contract ü.pdf")
 	if got := len(u.rows("participants")); got != 6 || u.Limited || u.Conversations != 4 || u.Files != 1 {
 		t.Errorf("%d participants in %+v", got, u.Contents)
@@ -117,7 +117,7 @@ func TestThreadsHaveEachMessageOnce(t *testing.T) {
 		}
 		for _, everything := range []bool{false, true} {
 			first, end := rng.IntN(30), len(all)-1-rng.IntN(30)
-			period := slices.DeleteFunc(slices.Clone(all[first:end]), func(m engine.Message) bool { return m.Deleted && !everything })
+			period := all[first:end]
 			roots := map[engine.ID]bool{}
 			for _, m := range period {
 				if m.User == w.ann.User {
@@ -127,7 +127,7 @@ func TestThreadsHaveEachMessageOnce(t *testing.T) {
 			}
 			want := ""
 			for _, m := range period {
-				if roots[m.ID] || roots[m.ReplyTo] {
+				if (roots[m.ID] || roots[m.ReplyTo]) && (everything || !m.Deleted) {
 					want += m.Body + " "
 				}
 			}
