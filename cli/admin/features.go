@@ -147,8 +147,9 @@ func (e *adminCommand) runFeature(name string, op *feature.Operation) error {
 	typed := maps.Clone(input)
 	maps.Copy(typed, written)
 	maps.Copy(typed, query)
-	if op.Confirm != nil && (op.Confirm(typed) != "" || e.Bool("dry-run")) {
-		yes, err := e.confirm("%s", cmp.Or(op.Confirm(typed), e.Command.Usage))
+	t := featureTarget(name, op, path, typed)
+	if op.Confirm != nil {
+		yes, err := e.confirmFeature(op, t, input, typed)
 		if err != nil {
 			return err
 		}
@@ -159,7 +160,6 @@ func (e *adminCommand) runFeature(name string, op *feature.Operation) error {
 			return nil
 		}
 	}
-	t := featureTarget(name, op, path, typed)
 	var body any
 	if op.Input != nil {
 		body = input

@@ -70,6 +70,13 @@ type Outcome interface {
 	Err() error
 }
 
+// Preview is the output of an operation whose input has the field dry_run. Its command sends a dry run before it
+// asks, so it asks only about what the node accepts.
+type Preview interface {
+	// Warning returns the sentences that follow the question.
+	Warning() string
+}
+
 // Rows returns the rows of a Table that has one for each item. Commas separate the titles.
 func Rows[T any](titles string, items []T, row func(T) []string) [][]string {
 	rows := [][]string{strings.Split(titles, ",")}

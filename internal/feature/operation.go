@@ -65,6 +65,8 @@ type Operation struct {
 	// Confirm, if set, returns what the command would do that cannot be undone, or "". The command then
 	// asks first. It gets all that was typed, by the names of the parameters.
 	Confirm func(typed map[string]any) string
+	// Warning, if set, follows that question in place of "This cannot be undone." See also Preview.
+	Warning string
 	// DeletesMessagesOf, if set, is the parameter that names a user whose messages the operation deletes.
 	// With --dry-run the command counts them.
 	DeletesMessagesOf string

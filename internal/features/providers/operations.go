@@ -51,9 +51,10 @@ var Feature = feature.Feature{Name: "provider", Records: recordTypes, WaysIn: wa
 		Help:    "klatch health says what is held. Each person is checked once more, and loses nothing if the provider confirms them.",
 		Samples: []string{"--yes"},
 		Confirm: func(map[string]any) string {
-			return "suspend the people whom the identity provider does not confirm, and remove the groups and roles that it has withdrawn. " +
-				"If the provider is failing, that signs out everybody, administrators too: see how many with klatch health"
-		}, Done: "whatever is held now applies within five minutes"},
+			return "suspend the people whom the identity provider does not confirm, and remove the groups and roles that it has withdrawn"
+		},
+		Warning: "If the provider is failing, that signs out everybody, administrators too: see how many with klatch health. This cannot be undone.",
+		Done:    "whatever is held now applies within five minutes"},
 }}
 
 func showOwnLink(_ context.Context, c *feature.Call, _ feature.None) (OwnProviderLink, error) {
