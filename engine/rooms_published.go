@@ -23,6 +23,8 @@ type Publication struct {
 	Earlier bool `json:"earlier,omitempty"`
 	// LastImport is the latest import that Earlier includes. Later ones have lower origins: see NewImportOrigin.
 	LastImport Origin `json:"last_import,omitempty,string"`
+	// Invite is the code of the public invitation that the pages offer, so it is no secret.
+	Invite string `json:"invite,omitempty"`
 }
 
 // From returns an ID that is below those of all published messages, and not zero.

@@ -27,11 +27,7 @@ type publishedPage struct {
 
 // publishes reports whether a request is for package publish.
 func (s *server) publishes(r *http.Request) bool {
-	if !publish.Serves(r.URL.Path) || isUnclean(r) {
-		return false
-	}
-	some, err := publish.Any(s.engine)
-	return some || err != nil // the read reports the error
+	return publish.Serves(s.engine, r.URL.Path) && !isUnclean(r)
 }
 
 func (s *server) servePublished(w http.ResponseWriter, hr *http.Request) {

@@ -69,8 +69,16 @@ func TestPublishedPathsNeedAPublishedRoom(t *testing.T) {
 	p.web.browse("/public/nothing").want(404).has("<html").hasField("Cache-Control", "no-store")
 
 	p.admin.do("DELETE", "/admin/rooms/help/publication", nil).want(204)
-	for _, path := range paths {
+	for _, path := range paths[:2] {
 		p.web.browse(path).refused(404, engine.CodeNotFound)
+	}
+	for _, path := range append(paths[2:], "/public", "/public/logo") {
+		p.web.browse(path).want(404).has("Page not found").hasField("Content-Type", "text/html; charset=utf-8")
+	}
+	old := p.web.browse(p.path)
+	never := p.web.browse("/public/01K3ZQ3V9XPT7Q2S7ZQX5M8F4D/")
+	if !bytes.Equal(old.body, never.body) || bytes.Contains(old.body, []byte("public/")) {
+		t.Errorf("the page tells an old room from an unknown one, or has a broken link: %s", old)
 	}
 	if a := p.admin.do("GET", "/rooms/help", nil); bytes.Contains(a.body, []byte("published_from")) {
 		t.Errorf("the room is still published: %s", a)
@@ -134,7 +142,8 @@ func TestPublishedAddresses(t *testing.T) {
 
 func TestPublishedFiles(t *testing.T) {
 	t.Parallel()
-	p := newPublishedRoom(t, newFileNode(t))
+	n := newFileNode(t)
+	p := newPublishedRoom(t, n)
 	noise := image.NewGray(image.Rect(0, 0, 2600, 300)) // large enough to get a preview
 	_, _ = rand.NewChaCha8([32]byte{}).Read(noise.Pix)
 	var picture bytes.Buffer
@@ -163,6 +172,13 @@ func TestPublishedFiles(t *testing.T) {
 	}
 	p.web.browse(p.path+"files/"+page+"/0/a.html").want(200).hasField("Content-Disposition", "attachment; filename=a.html")
 	p.web.browse(p.path + "files/" + hidden + "/0/a.png").want(404)
+	p.web.browse(p.path + "emoji/" + shown + "/unused").want(404)
+
+	rude := n.user(t, "rude")
+	rude.do("POST", "/rooms/help/join", nil).want(200)
+	rude.do("PUT", "/rooms/help/messages/"+shown+"/reactions/:unused:", nil).want(204)
+	p.web.browse(p.path + "emoji/" + shown + "/unused").want(200)
+	p.admin.do("POST", "/admin/bans", `{"user":"rude"}`).want(201)
 	p.web.browse(p.path + "emoji/" + shown + "/unused").want(404)
 
 	p.admin.do("DELETE", "/rooms/help/messages/"+shown, nil).want(204)

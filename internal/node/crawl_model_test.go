@@ -11,6 +11,9 @@ import (
 
 var crawledMarker = regexp.MustCompile(`mark\d+x`)
 
+// rudeEmoji is the reaction of newcomers, and of people who are about to be banned or deleted.
+const rudeEmoji = "💩"
+
 type crawledUser struct {
 	name, id, token string
 	displayName     string
@@ -23,6 +26,9 @@ type crawledUser struct {
 func (u *crawledUser) waits() bool {
 	return u.newcomer && (u.firstPost.IsZero() || time.Since(u.firstPost) < crawledWait)
 }
+
+// shown reports whether the web may see the user's messages and reactions.
+func (u *crawledUser) shown() bool { return !u.deleted && !u.banned && !u.waits() }
 
 type crawledRoom struct {
 	id                 string
@@ -52,6 +58,7 @@ type crawledMessage struct {
 	filler        bool // one of many that make a day long
 
 	votes, reactions map[*crawledUser]bool
+	rudeBy           *crawledUser // has reacted with rudeEmoji
 }
 
 func (m *crawledMessage) path() string { return m.room.path() + "/messages/" + m.id }
@@ -62,7 +69,7 @@ func (m *crawledMessage) public() bool {
 	if m.id == "" || !r.published || m.index < r.from && !r.earlier {
 		return false
 	}
-	return !m.removed && !m.open && !m.event && !m.author.deleted && !m.author.banned && !m.author.waits()
+	return !m.removed && !m.open && !m.event && m.author.shown()
 }
 
 func (m *crawledMessage) publicReplies() int {

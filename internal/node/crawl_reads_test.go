@@ -207,6 +207,12 @@ func (c *oneCrawl) problemOf(m *crawledMessage, article string, inThread bool) s
 		return fmt.Sprintf("the message has %d reactions", len(m.reactions))
 	}
 	c.found["reaction"] += len(m.reactions)
+	if m.rudeBy != nil {
+		c.found[fmt.Sprint("rude reaction, shown: ", m.rudeBy.shown())]++
+	}
+	if want := m.rudeBy != nil && m.rudeBy.shown(); strings.Contains(article, rudeEmoji) != want {
+		return fmt.Sprintf("the message should show %s: %v", rudeEmoji, want)
+	}
 	if inThread {
 		return ""
 	}

@@ -270,11 +270,15 @@ func (h *crawledHistory) forward() {
 }
 
 func (h *crawledHistory) stream() {
-	h.postIn(h.anyRoom(), h.owner, h.asReply, func(m *crawledMessage, input object) {
+	stream := h.postIn(h.anyRoom(), h.owner, h.asReply, func(m *crawledMessage, input object) {
 		m.open = true
 		input["stream"] = true
 	})
 	h.crawl(h.anyNode())
+	if stream.root != nil {
+		h.postIn(stream.room, h.owner, h.replyingTo(stream.root))
+		h.crawl(h.anyNode())
+	}
 	h.finishStream()
 }
 
@@ -377,6 +381,15 @@ func (h *crawledHistory) arrive() {
 	h.joinAll(u)
 	h.postAs(u)
 	h.postAs(u)
+	h.reactRudely(u)
+}
+
+// reactRudely has a user react to a new message of somebody else.
+func (h *crawledHistory) reactRudely(u *crawledUser) {
+	m := h.postIn(h.anyRoom(), h.owner)
+	if _, ok := h.try(u, "PUT", m.path()+"/reactions/"+url.PathEscape(rudeEmoji), nil); ok {
+		m.rudeBy = u
+	}
 }
 
 // anyNewcomer returns a newcomer whose posts a crawler has just missed.
@@ -420,6 +433,7 @@ func (h *crawledHistory) anyCulprit() *crawledUser {
 		h.postAs(u)
 	}
 	h.post() // may quote them
+	h.reactRudely(u)
 	h.crawlAll()
 	return u
 }
@@ -435,8 +449,15 @@ func (h *crawledHistory) banFromRoom() {
 	r := h.anyRoom()
 	deletes := h.chance(70)
 	_, ok := h.try(h.owner, "POST", r.path()+"/bans", object{"user": u.id, "delete_messages": deletes})
-	if ok && deletes {
-		h.awaitRemoval(u, r.messages)
+	if !ok || !deletes {
+		return
+	}
+	h.awaitRemoval(u, r.messages)
+	for _, m := range r.messages {
+		if m.rudeBy == u {
+			await(h.t, "the purge of a reaction", func() bool { return h.must(h.owner, "GET", m.path(), nil)["reactions"] == nil })
+			m.rudeBy = nil
+		}
 	}
 }
 

@@ -82,7 +82,10 @@ func playCrawledHistory(t *testing.T, nodes int, seed uint64) {
 		h.crawl(h.anyNode())
 	}
 	h.crawlAll()
-	for _, kind := range []string{"message", "reply count", "poll", "reaction", "file", "preview", "feed", "later page", "not modified"} {
+	for _, kind := range []string{
+		"message", "reply count", "poll", "reaction", "rude reaction, shown: true", "rude reaction, shown: false",
+		"file", "preview", "feed", "later page", "not modified",
+	} {
 		if h.found[kind] == 0 {
 			t.Errorf("the crawler never got a %s, so its checks prove nothing", kind)
 		}

@@ -54,7 +54,7 @@ func (w *window) publicLinkOf(body string) string {
 // TestPublishing publishes a room in its settings, follows a public link as a member and as a visitor, and unpublishes it.
 func TestPublishing(t *testing.T) {
 	t.Parallel()
-	ada, n, _, b, room := cafe(t)
+	ada, n, _, b, room := cafe(t, "--registration", "open")
 	address := n.url() + "/public/" + room + "/"
 	earlier := address + "messages/" + say(b, room, "for members")
 	bob := b.open("bob", "/#/room/"+room)
@@ -141,7 +141,7 @@ func TestJoinToReplyAsMember(t *testing.T) {
 	a.reply(room, root, "answer")
 
 	bob := openWindow(t, "bob", n.url()+"/public/"+room+"/threads/"+root)
-	bob.ClickToLeave("Join to reply")
+	bob.ClickToLeave("Sign in to reply") // only this machine's people may register
 	bob.Click("Create an account")
 	bob.Until("see the registration", `document.querySelector("[name=display_name]")`)
 	bob.Click("Sign in")
@@ -150,4 +150,47 @@ func TestJoinToReplyAsMember(t *testing.T) {
 	bob.Fill("password", password)
 	bob.Click("Sign in")
 	bob.Until("be in the thread", `%s && document.querySelector(".thread [data-testid=composer]")`, rowIn(threadLog, "answer"))
+}
+
+// TestJoinByInvitation names a public invitation in the dialog, and follows it as a stranger and as a member.
+func TestJoinByInvitation(t *testing.T) {
+	t.Parallel()
+	ada, n, a, _, room := cafe(t) // strangers need an invitation
+	var made struct {
+		Code       string
+		Invitation struct{ ID string }
+	}
+	a.call("POST", "/admin/invites", map[string]bool{"public": true}, &made)
+	link := n.url() + "/#invite=" + made.Code
+
+	ada.roomSettingsPage("Publishing")
+	ada.Fill("invite", "nonsense")
+	ada.ClickOn(`document.querySelector("[data-testid=publication] form button")`)
+	ada.Until("see the refusal", `document.querySelector("[data-testid=publication]").textContent.includes("isn’t a public invitation")`)
+	ada.Eval(`document.querySelector("[name=invite]").value = ""`)
+	ada.Fill("invite", link)
+	ada.submitPublication("Publish", "from now on")
+	ada.agree()
+	ada.Until("be published", `%s && document.querySelector("[data-testid=invite-link]")`, publishedNote)
+	ada.escapeDialog()
+
+	root := say(a, room, "question")
+	a.reply(room, root, "answer")
+	page := n.url() + "/public/" + room + "/threads/" + root
+	visitor := openWindow(t, "visitor", page)
+	visitor.ClickToLeave("Join to reply")
+	visitor.Until("see the registration", `document.querySelector("[name=display_name]")`)
+	visitor.SubmitRegistration("vera", "Vera", password)
+	visitor.Until("be in the thread", `%s`, rowIn(threadLog, "answer"))
+
+	visitor.Run(chromedp.Navigate(page))
+	visitor.ClickToLeave("Join to reply")
+	visitor.Until("be in the thread as a member", `%s`, rowIn(threadLog, "answer"))
+
+	a.call("DELETE", "/admin/invites/"+made.Invitation.ID, nil, nil)
+	if _, text := publicPage(t, page); strings.Contains(text, made.Code) || !strings.Contains(text, "Sign in to reply") {
+		t.Errorf("the page still offers the invitation: %s", text)
+	}
+	ada.roomSettingsPage("Publishing")
+	ada.Until("learn that the link has ended", `document.querySelector("[data-testid=not-joinable]") && document.querySelector("[name=invite]").value === %q`, link)
 }

@@ -28,7 +28,9 @@ func TestReadmeImage(t *testing.T) {
 	if *shotsDir == "" {
 		t.Skip("needs -shots")
 	}
-	n := startNode(t)
+	n := newNode(t)
+	n.flags = []string{"--registration", "open"}
+	n.start(t)
 	ada := openWindow(t, "ada", n.setupLink(t))
 	ada.Register("ada", "Ada Okafor", password)
 	ada.Size(1060, 820, "light")

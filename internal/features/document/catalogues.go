@@ -5,7 +5,7 @@ var catalogues = map[string]*Words{
 	"en": {
 		language: "en", direction: "ltr",
 		Rooms: "Rooms", Thread: "Thread", Threads: "Threads", Days: "Days", Feed: "Atom feed",
-		Earlier: "Earlier", Later: "Later", Join: "Join to reply",
+		Earlier: "Earlier", Later: "Later", Join: "Join to reply", SignIn: "Sign in to reply",
 		Empty: "No messages yet.", NotFound: "Page not found", NotFoundText: "This page does not exist, or is no longer published.",
 		breadcrumbs: "Location", pages: "Pages", invitation: "Do you have a question, or an answer?",
 		bot: "Bot", system: "System message", deletedUser: "Deleted user",
@@ -23,7 +23,7 @@ var catalogues = map[string]*Words{
 	"de": {
 		language: "de", direction: "ltr",
 		Rooms: "Räume", Thread: "Thread", Threads: "Threads", Days: "Tage", Feed: "Atom-Feed",
-		Earlier: "Früher", Later: "Später", Join: "Beitreten und antworten",
+		Earlier: "Früher", Later: "Später", Join: "Beitreten und antworten", SignIn: "Anmelden und antworten",
 		Empty: "Noch keine Nachrichten.", NotFound: "Seite nicht gefunden", NotFoundText: "Diese Seite gibt es nicht, oder sie ist nicht mehr veröffentlicht.",
 		breadcrumbs: "Pfad", pages: "Seiten", invitation: "Hast du eine Frage oder eine Antwort?",
 		bot: "Bot", system: "Systemnachricht", deletedUser: "Gelöschtes Konto",
@@ -41,7 +41,7 @@ var catalogues = map[string]*Words{
 	"es": {
 		language: "es", direction: "ltr",
 		Rooms: "Salas", Thread: "Hilo", Threads: "Hilos", Days: "Días", Feed: "Canal Atom",
-		Earlier: "Anterior", Later: "Siguiente", Join: "Únete para responder",
+		Earlier: "Anterior", Later: "Siguiente", Join: "Únete para responder", SignIn: "Inicia sesión para responder",
 		Empty: "Aún no hay mensajes.", NotFound: "Página no encontrada", NotFoundText: "Esta página no existe o ya no está publicada.",
 		breadcrumbs: "Ubicación", pages: "Páginas", invitation: "¿Tienes una pregunta o una respuesta?",
 		bot: "Bot", system: "Mensaje del sistema", deletedUser: "Cuenta eliminada",
@@ -59,7 +59,7 @@ var catalogues = map[string]*Words{
 	"fr": {
 		language: "fr", direction: "ltr",
 		Rooms: "Salons", Thread: "Fil de discussion", Threads: "Fils de discussion", Days: "Jours", Feed: "Flux Atom",
-		Earlier: "Précédent", Later: "Suivant", Join: "Rejoindre pour répondre",
+		Earlier: "Précédent", Later: "Suivant", Join: "Rejoindre pour répondre", SignIn: "Se connecter pour répondre",
 		Empty: "Aucun message pour l’instant.", NotFound: "Page introuvable", NotFoundText: "Cette page n’existe pas ou n’est plus publiée.",
 		breadcrumbs: "Fil d’Ariane", pages: "Pages", invitation: "Vous avez une question ou une réponse\u00a0?",
 		bot: "Bot", system: "Message système", deletedUser: "Compte supprimé",
@@ -77,7 +77,7 @@ var catalogues = map[string]*Words{
 	"ar": {
 		language: "ar", direction: "rtl",
 		Rooms: "الغرف", Thread: "سلسلة الردود", Threads: "سلاسل الردود", Days: "الأيام", Feed: "موجز Atom",
-		Earlier: "السابق", Later: "التالي", Join: "انضم للرد",
+		Earlier: "السابق", Later: "التالي", Join: "انضم للرد", SignIn: "سجّل الدخول للرد",
 		Empty: "لا توجد رسائل بعد.", NotFound: "الصفحة غير موجودة", NotFoundText: "هذه الصفحة غير موجودة أو لم تعد منشورة.",
 		breadcrumbs: "المسار", pages: "الصفحات", invitation: "هل لديك سؤال أو إجابة؟",
 		bot: "روبوت", system: "رسالة من النظام", deletedUser: "حساب محذوف",

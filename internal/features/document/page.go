@@ -29,6 +29,7 @@ type Page struct {
 	Breadcrumbs []Link
 	Heading     string
 	Subheading  string
+	Topic       string // a subheading whose web addresses are links
 	Notices     []string
 	Facts       []Fact
 	Messages    []Message

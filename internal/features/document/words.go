@@ -13,7 +13,7 @@ import (
 // Do not change them.
 type Words struct {
 	Rooms, Thread, Threads, Days, Feed string
-	Earlier, Later, Join               string
+	Earlier, Later, Join, SignIn       string
 	Empty, NotFound, NotFoundText      string
 
 	language, direction string
@@ -76,6 +76,9 @@ func (w *Words) Month(t time.Time) string {
 
 // Page returns the name of a page, such as "Page 2".
 func (w *Words) Page(n int) string { return fmt.Sprintf(w.page, n) }
+
+// LastReply returns the day of a thread's last reply, such as "Last reply January 6, 2027".
+func (w *Words) LastReply(t time.Time) string { return fmt.Sprintf(w.lastReply, w.Date(t)) }
 
 // Messages returns a number of messages, such as "3 messages".
 func (w *Words) Messages(n int) string { return w.count(w.messages, n) }

@@ -379,7 +379,7 @@ func (w *writer) thread(t *Thread) {
 	w.link("", t.URL, label)
 	if !t.Last.IsZero() {
 		w.markup(" ")
-		w.element("small", "", fmt.Sprintf(w.words.lastReply, w.words.Date(t.Last.In(w.zone))))
+		w.element("small", "", w.words.LastReply(t.Last.In(w.zone)))
 	}
 	w.markup("</p>")
 }

@@ -1,6 +1,10 @@
 package document
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/klatch-chat/klatch/internal/text/markdown"
+)
 
 // defaultLogo is the cup of the web client.
 const defaultLogo = `<svg viewBox="0 0 32 32" width="32" height="32" aria-hidden="true">` +
@@ -24,6 +28,7 @@ func (w *writer) page(p *Page) {
 	w.breadcrumbs(p.Breadcrumbs)
 	w.element("h1", "", p.Heading)
 	w.element("p", "subheading", p.Subheading)
+	w.topic(p.Topic)
 	for _, notice := range p.Notices {
 		w.element("p", "notice", notice)
 	}
@@ -125,6 +130,15 @@ func (w *writer) banner(p *Page) {
 }
 
 func (w *writer) action(l Link) { w.link("button", l.URL, cmp.Or(l.Text, w.words.Join)) }
+
+func (w *writer) topic(text string) {
+	if text == "" {
+		return
+	}
+	w.markup(`<p class="subheading"><bdi>`)
+	w.markup(string(markdown.LinkedText(text)))
+	w.markup("</bdi></p>")
+}
 
 func (w *writer) breadcrumbs(links []Link) {
 	if len(links) == 0 {

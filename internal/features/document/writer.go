@@ -9,7 +9,7 @@ import (
 )
 
 // writer builds HTML. Only markup takes a string without escaping it, and its argument is a constant, a
-// style, or the HTML of a Text.
+// style, or HTML from package markdown.
 type writer struct {
 	out      bytes.Buffer
 	words    *Words

@@ -1,8 +1,10 @@
 package invites
 
 import (
+	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -65,6 +67,45 @@ func OpenPublic(e *engine.Engine) ([]engine.Invitation, error) {
 		}
 	}
 	return open, nil
+}
+
+// CodeIn returns the code of an invitation's link, or of the code alone; "" if the text is neither.
+func CodeIn(text string) string {
+	if _, after, isLink := strings.Cut(text, "invite="); isLink {
+		text, _, _ = strings.Cut(after, "&")
+	}
+	match := inviteCode.FindStringSubmatch(strings.TrimSpace(text))
+	if match == nil {
+		return ""
+	}
+	return strings.ToLower(match[1])
+}
+
+// FindPublic returns the public invitation with a code, and adds what that depends on to marks. Its count of uses
+// may be stale. For any other code, the error matches engine.ErrNotFound.
+func FindPublic(e *engine.Engine, code string, marks *engine.Marks) (engine.Invitation, error) {
+	marks.Add(e, publicCodes.Subject())
+	id, found, err := publicCodes.Get(e.Store(), engine.OfServer, inviteCodeKey(code))
+	if err != nil {
+		return engine.Invitation{}, err
+	}
+	if !found {
+		return engine.Invitation{}, engine.ErrNotFound
+	}
+	marks.Add(e, engine.About(engine.AboutToken, id, engine.ID{}))
+	return e.Store().Invitation(id)
+}
+
+// Works reports whether an invitation from FindPublic is open, and its creator still an administrator.
+func Works(e *engine.Engine, public engine.Invitation) (bool, error) {
+	if !isOpen(e, public) {
+		return false, nil
+	}
+	err := checkCreator(e, e.Store(), public)
+	if errors.Is(err, errCreator) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 func checkPublicLimit(e *engine.Engine) error {

@@ -29,17 +29,29 @@ func (r *responder) newConverter(v *view, link func(path string) string) *conver
 	return c
 }
 
-func (c *converter) convert(m *engine.Message) (document.Message, error) {
+// convert converts a message with its public reactions.
+func (c *converter) convert(m engine.Message) (document.Message, error) {
+	reactions, err := c.v.reactions(&m)
+	if err != nil {
+		return document.Message{}, err
+	}
+	m.Reactions = reactions
 	marks := &c.v.valid.Marks
 	if len(m.Data) > 0 { // it may be a poll, whose votes are records
 		marks.Add(c.Engine, engine.About(engine.AboutRecords, m.Room, engine.ID{}))
 	}
 	c.current = m.ID
-	converted, err := c.Message(m)
+	converted, err := c.Message(&m)
 	if err := errors.Join(err, c.err); err != nil {
 		return document.Message{}, err
 	}
 	return converted, nil
+}
+
+// convertContent converts a message without its reactions, for a feed or a title.
+func (c *converter) convertContent(m engine.Message) (document.Message, error) {
+	m.Reactions = nil
+	return c.convert(m)
 }
 
 func (c *converter) fileURL(m *engine.Message, index int) (file, image string) {

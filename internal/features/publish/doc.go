@@ -4,8 +4,10 @@
 // # Guarantees
 //
 //   - One function, view.shows, decides whether a message is public. Pages, quotations, counts, titles, feeds,
-//     sitemaps and files all ask it.
-//   - A response names all that it was derived from, as marks and a time. A cache that honours both never serves
+//     sitemaps and files all ask it. A reaction needs a user whose messages would be public (reactions.go).
+//   - A page says "Join to reply" only while its reader can create an account, and shows no invitation but the
+//     public one that an administrator has chosen for its room (join.go).
+//   - A response names all that it was derived from, in its Validity. A cache that honours that never serves
 //     what a new read would not, so every change takes effect with the next request.
 //   - A publication ends permanently when the room is made private, also by a concurrent write or an older
 //     release (engine/rooms_published.go). A restored copy of a room is not published.

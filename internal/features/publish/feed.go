@@ -77,7 +77,7 @@ func (r *responder) feed(v *view) (*Response, error) {
 }
 
 func (r *responder) entry(c *converter, m *engine.Message) (atomEntry, error) {
-	converted, err := c.convert(m)
+	converted, err := c.convertContent(*m)
 	if err != nil {
 		return atomEntry{}, err
 	}

@@ -48,10 +48,14 @@ func preview(m *engine.Message, path string) (*Response, error) {
 	return fileResponse(File{StoredFile: engine.StoredFile{Hash: a.PreviewHash, Size: a.PreviewSize}, Type: a.PreviewType, Name: a.Name}), nil
 }
 
-// emoji responds with a custom emoji that a message has in its text or reactions.
-func (r *responder) emoji(m *engine.Message, name string) (*Response, error) {
+// emoji responds with a custom emoji that a message has in its text or public reactions.
+func (r *responder) emoji(v *view, m *engine.Message, name string) (*Response, error) {
+	reactions, err := v.reactions(m)
+	if err != nil {
+		return nil, err
+	}
 	typed := ":" + name + ":"
-	reacted := slices.ContainsFunc(m.Reactions, func(c engine.ReactionCount) bool { return c.Emoji == typed })
+	reacted := slices.ContainsFunc(reactions, func(c engine.ReactionCount) bool { return c.Emoji == typed })
 	if !reacted && !strings.Contains(strings.ToLower(m.Body), typed) {
 		return nil, engine.ErrNotFound
 	}

@@ -18,8 +18,8 @@ const (
 	descriptionLength = 160
 )
 
-// newPage returns the frame of the page at a path.
-func (r *responder) newPage(path string) (*document.Page, error) {
+// newPage returns the frame of the page at a path. See action for the other parameters.
+func (r *responder) newPage(path, invite, clientRoute string) (*document.Page, error) {
 	r.valid.Marks.Add(r.e, engine.Settings.Subject())
 	community, err := document.CommunityOf(r.e)
 	if err != nil {
@@ -29,7 +29,11 @@ func (r *responder) newPage(path string) (*document.Page, error) {
 	if community.LogoURL != "" {
 		community.LogoURL = r.link(logoPath)
 	}
-	p := &document.Page{Language: r.Language, Community: community, Action: document.Link{URL: r.link("")}}
+	action, err := r.action(invite, clientRoute)
+	if err != nil {
+		return nil, err
+	}
+	p := &document.Page{Language: r.Language, Community: community, Action: action}
 	if r.Canonical && path != "" {
 		p.Canonical = r.absolute(path)
 	}
@@ -38,12 +42,11 @@ func (r *responder) newPage(path string) (*document.Page, error) {
 
 // newRoomPage is newPage for the pages of a room.
 func (r *responder) newRoomPage(v *view, path string) (*document.Page, error) {
-	p, err := r.newPage(path)
+	p, err := r.newPage(path, v.publication.Invite, "/room/"+v.room.ID.String())
 	if err != nil {
 		return nil, err
 	}
 	p.Feed = r.link(roomPath(v.room.ID) + feedName)
-	p.Action.URL += "#/room/" + v.room.ID.String()
 	p.Breadcrumbs = []document.Link{
 		{Text: r.words.Rooms, URL: r.link(indexPath)},
 		{Text: titleOf(v.room), URL: r.link(roomPath(v.room.ID))},
@@ -58,14 +61,23 @@ func written(p *document.Page) *Response {
 }
 
 func (r *responder) notFoundPage() (*Response, error) {
-	p, err := r.newPage("")
+	p, err := r.newPage("", "", "")
 	if err != nil {
 		return nil, err
 	}
 	p.Heading = r.words.NotFound
 	p.Subheading = r.words.NotFoundText
 	p.NoIndex = true
-	p.Breadcrumbs = []document.Link{{Text: r.words.Rooms, URL: r.link(indexPath)}}
+	some, err := anyPublished(r.e)
+	if err != nil {
+		return nil, err
+	}
+	if some {
+		p.Breadcrumbs = []document.Link{{Text: r.words.Rooms, URL: r.link(indexPath)}}
+	} else { // the list of rooms and the logo are not found either
+		p.Community.URL = r.link("")
+		p.Community.LogoURL = ""
+	}
 	response := written(p)
 	response.Status = http.StatusNotFound
 	return response, nil
@@ -88,7 +100,7 @@ func (r *responder) indexPage() (*Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := r.newPage(indexPath)
+	p, err := r.newPage(indexPath, "", "")
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +114,8 @@ func (r *responder) indexPage() (*Response, error) {
 	return written(p), nil
 }
 
-// roomPage lists the days of a year, newest first. The year zero is the latest.
+// roomPage lists the days of a year, newest first. The year zero is the latest, whose page begins
+// with the newest threads.
 func (r *responder) roomPage(v *view, year int) (*Response, error) {
 	years, err := v.years()
 	if err != nil {
@@ -127,7 +140,7 @@ func (r *responder) roomPage(v *view, year int) (*Response, error) {
 	}
 	p.Breadcrumbs = p.Breadcrumbs[:1]
 	p.Heading = titleOf(v.room)
-	p.Subheading = v.room.Topic
+	p.Topic = v.room.Topic
 	p.Description = v.room.Topic
 	if at < 0 {
 		p.Notices = []string{r.words.Empty}
@@ -138,7 +151,16 @@ func (r *responder) roomPage(v *view, year int) (*Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Sections = r.months(v.room.ID, days)
+	if at == len(years)-1 {
+		threads, err := r.threadLinks(v)
+		if err != nil {
+			return nil, err
+		}
+		if len(threads) > 0 {
+			p.Sections = []document.Section{{Heading: r.words.Threads, Links: threads}}
+		}
+	}
+	p.Sections = append(p.Sections, r.months(v.room.ID, days)...)
 	if at > 0 {
 		p.Previous = document.Link{Text: strconv.Itoa(years[at-1]), URL: r.link(yearPath(at - 1))}
 	}
@@ -146,6 +168,35 @@ func (r *responder) roomPage(v *view, year int) (*Response, error) {
 		p.Next = document.Link{Text: strconv.Itoa(years[at+1]), URL: r.link(yearPath(at + 1))}
 	}
 	return written(p), nil
+}
+
+// threadLinks returns the links to a room's newest threads, with their titles and the days of their last replies.
+func (r *responder) threadLinks(v *view) ([]document.Link, error) {
+	threads, err := v.newestThreads()
+	if err != nil {
+		return nil, err
+	}
+	c := r.newConverter(v, r.link)
+	var links []document.Link
+	for _, thread := range threads {
+		root, err := v.message(thread.root)
+		if errors.Is(err, engine.ErrNotFound) { // it was deleted a moment ago
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		m, err := c.convertContent(root)
+		if err != nil {
+			return nil, err
+		}
+		links = append(links, document.Link{
+			Text:   cmp.Or(m.Excerpt(titleLength), r.words.Thread),
+			Detail: r.words.LastReply(dayOf(thread.lastReply)),
+			URL:    r.link(threadPath(v.room.ID, root.ID)),
+		})
+	}
+	return links, nil
 }
 
 // months returns the links to some days, newest first, in a section for each month.
@@ -254,7 +305,7 @@ func (r *responder) fill(p *document.Page, v *view, root engine.ID, messages []e
 	c := r.newConverter(v, r.link)
 	c.Root = root
 	for i := range messages {
-		m, err := c.convert(&messages[i])
+		m, err := c.convert(messages[i])
 		if err != nil {
 			return err
 		}

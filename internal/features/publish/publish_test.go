@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/newcomers"
 	"github.com/klatch-chat/klatch/internal/features/polls"
@@ -26,7 +27,7 @@ type team struct {
 
 // newTeam returns a team whose clock is at 01:00 UTC, so that no test crosses midnight by chance.
 func newTeam(t *testing.T) *team {
-	x := enginetest.NewTeam(t, publish.Feature, bans.Feature, moderation.Feature, newcomers.Feature, polls.Feature)
+	x := enginetest.NewTeam(t, publish.Feature, bans.Feature, invites.Feature, moderation.Feature, newcomers.Feature, polls.Feature)
 	x.Ahead.Store(int64(time.Until(time.Now().Truncate(24 * time.Hour).Add(25 * time.Hour))))
 	return &team{Team: x, site: newSite(t, x.Engine), admin: x.Managing(engine.ID{})}
 }
@@ -243,6 +244,81 @@ func TestOpenStreamsAndEventLinesAreHidden(t *testing.T) {
 	adding.Query = map[string][]string{"announce": {"true"}}
 	x.Do(adding, "setMember", `{"role":"member"}`)
 	x.wantMarkers("with a stream and an added member")
+
+	x.reply(x.Bob, root, "a later reply")
+	x.wantText(x.pageOf(root), ">1 reply<", true)
+}
+
+func TestDryRunChangesNothing(t *testing.T) {
+	x := newTeam(t)
+	x.say(x.Ann, "zzold")
+	x.Do(x.admin, "adminPublishRoom", `{"earlier":true,"dry_run":true}`)
+	x.wantMarkers("after a dry run")
+	x.publishEarlier()
+	x.Do(x.admin, "adminPublishRoom", `{"dry_run":true}`)
+	x.wantMarkers("after a dry run without the history", "zzold")
+	x.Refused(enginetest.As(x.Ann), "adminPublishRoom", `{"dry_run":true}`, engine.CodeForbidden)
+}
+
+func TestReactionsNeedAPublicAuthor(t *testing.T) {
+	x := newTeam(t)
+	x.publish()
+	m := x.say(x.Ann, "a question")
+	page := x.pageOf(m)
+	react := func(who *engine.Identity, emoji string) {
+		x.Succeeds(x.React(t.Context(), who, x.Tea, m.ID, emoji, false))
+	}
+	stranger := x.newcomer("stranger")
+	react(stranger, "💩")
+	react(stranger, "👍")
+	x.wantText(page, `class="reactions"`, false)
+
+	react(x.Bob, "👍")
+	x.wantText(page, "👍</bdi></span> <b>2</b>", true)
+	x.wantText(page, "💩", false)
+	x.Do(x.admin, "adminAddBan", `{"user":"bob"}`)
+	x.wantText(page, "👍", false)
+
+	x.say(stranger, "the wait begins")
+	x.wantText(page, "💩", false)
+	x.wait(engine.DefaultNewcomerWait)
+	x.wantText(page, "💩", true)
+}
+
+func TestRoomPageListsTheNewestThreads(t *testing.T) {
+	x := newTeam(t)
+	x.Do(x.admin, "adminChangeRoom", `{"topic":"<b> Read https://example.org/faq."}`)
+	x.publish()
+	page := roomURL(x.Tea)
+	var roots []engine.Message
+	for i := range 21 {
+		roots = append(roots, x.say(x.Ann, fmt.Sprintf("Question %d?", i)))
+		x.reply(x.Bob, roots[i], "an answer")
+	}
+	stranger := x.newcomer("stranger")
+	x.reply(stranger, x.say(x.Ann, "Unanswered"), "spam")
+	x.reply(x.Bob, x.say(stranger, "Hidden"), "an answer")
+	for text, want := range map[string]bool{"Question 0?": false, "Question 1?": true, "Question 20?": true, "Unanswered": false, "Hidden": false} {
+		x.wantText(page, text, want)
+	}
+	x.wantText(page, `&lt;b&gt; Read <a href="https://example.org/faq"`, true)
+
+	x.reply(x.Bob, roots[0], "another answer")
+	x.wantText(page, `<ul class="links"><li><a href="../..`+page+"threads/"+roots[0].ID.String(), true)
+	x.Succeeds(x.Delete(t.Context(), x.Ann, x.Tea, roots[0].ID))
+	x.wantText(page, "Question 0?", false)
+
+	log := foreignLog{node: x.Node, origin: 77}
+	x.wait(time.Minute)
+	for i := range engine.Stamp(10_000) {
+		log.post(x.Tea, x.Ann.User, engine.StampAt(x.Now())+i, &engine.Posted{Body: "a remark"})
+	}
+	log.flush(t)
+	before := x.Storage.Metrics().Steps
+	x.wantText(page, "Question", false)
+	if steps := x.Storage.Metrics().Steps - before; steps > 5000 {
+		t.Errorf("the page took %d steps", steps)
+	}
 }
 
 func TestVotesChangeThePage(t *testing.T) {
@@ -374,6 +450,7 @@ func TestLimitOfRooms(t *testing.T) {
 			x.Do(call, "adminPublishRoom", `{}`)
 		}
 	}
+	x.Refused(call, "adminPublishRoom", `{"dry_run":true}`, engine.CodeConflict)
 	x.Refused(call, "adminPublishRoom", `{}`, engine.CodeConflict)
 	x.setPrivate(true)
 	x.Do(call, "adminPublishRoom", `{}`)

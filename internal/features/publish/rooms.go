@@ -61,43 +61,57 @@ var anyListed = engine.Derived[bool]{Build: func(e *engine.Engine, _ engine.ID, 
 	return len(rooms) > 0, err
 }}
 
-// Any reports whether the server publishes a room. If not, it has none of the paths of this package.
-func Any(e *engine.Engine) (bool, error) {
+// anyPublished reports whether the server publishes a room. If not, it has no pages, robots.txt or sitemap.
+func anyPublished(e *engine.Engine) (bool, error) {
 	if e.AppMode() {
 		return false, nil
 	}
 	return anyListed.Get(e, engine.ID{})
 }
 
-// addToList lists a room. If it fails for lack of space, it has written nothing.
-func addToList(b *engine.Batch, room engine.ID) error {
-	_, found, err := listed.Get(b.Tx, engine.OfServer, room.String())
-	if err != nil || found {
-		return err
-	}
-	records, err := listed.List(b.Tx, engine.OfServer)
+// place is what it takes to list a room.
+type place struct {
+	taken    bool   // the room is listed already
+	replaces string // the key of a room that is no longer published, if the list is full
+}
+
+// findPlace returns a room's place in the list, or errTooMany.
+func findPlace(from engine.Reader, room engine.ID) (place, error) {
+	_, found, err := listed.Get(from, engine.OfServer, room.String())
 	if err != nil {
-		return err
+		return place{}, err
 	}
-	if len(records) >= maxRooms {
-		if err := unlistOne(b, records); err != nil {
+	if found {
+		return place{taken: true}, nil
+	}
+	records, err := listed.List(from, engine.OfServer)
+	if err != nil {
+		return place{}, err
+	}
+	if len(records) < maxRooms {
+		return place{}, nil
+	}
+	for _, r := range records {
+		id, _ := engine.ParseID(r.Key) // any other key names no room
+		_, err := publishedRoom(from, id)
+		if errors.Is(err, engine.ErrNotFound) {
+			return place{replaces: r.Key}, nil
+		}
+		if err != nil {
+			return place{}, err
+		}
+	}
+	return place{}, errTooMany
+}
+
+func (p place) take(b *engine.Batch, room engine.ID) error {
+	if p.taken {
+		return nil
+	}
+	if p.replaces != "" {
+		if err := listed.RemoveIn(b, engine.OfServer, p.replaces); err != nil {
 			return err
 		}
 	}
 	return listed.SetIn(b, engine.OfServer, room.String(), true)
-}
-
-// unlistOne removes the first of some records whose room is no longer published.
-func unlistOne(b *engine.Batch, records []engine.Record[bool]) error {
-	for _, r := range records {
-		id, _ := engine.ParseID(r.Key) // any other key names no room
-		_, err := publishedRoom(b.Tx, id)
-		if errors.Is(err, engine.ErrNotFound) {
-			return listed.RemoveIn(b, engine.OfServer, r.Key)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return errTooMany
 }

@@ -17,7 +17,7 @@ import (
 //	robots.txt, sitemap.xml
 //	public/                             the rooms
 //	public/logo, public/sitemap.xml
-//	public/ROOM/, public/ROOM/2027      the days of the latest year, or of another
+//	public/ROOM/, public/ROOM/2027      the newest threads and the latest year's days; the days of another
 //	public/ROOM/2027-01-06              a day; ?from=ID is a later page
 //	public/ROOM/threads/ROOT            a thread, paged in the same way
 //	public/ROOM/messages/ID             redirects to the message on its page
@@ -53,9 +53,15 @@ func startingAt(path string, from engine.ID) string {
 	return path + "?from=" + from.String()
 }
 
-// Serves reports whether the path of a request belongs to this package.
-func Serves(path string) bool {
-	return strings.HasPrefix(path, "/"+indexPath) || path == "/public" || path == "/"+robotsPath || path == "/"+sitemapPath
+// Serves reports whether the path of a request belongs to this package. Links to pages outlive the last
+// publication, so those paths always do.
+func Serves(e *engine.Engine, path string) bool {
+	if path == "/"+robotsPath || path == "/"+sitemapPath {
+		some, err := anyPublished(e)
+		return some || err != nil // Respond reports the error
+	}
+	isPage := strings.HasPrefix(path, "/"+indexPath) || path == "/public"
+	return isPage && !e.AppMode()
 }
 
 // Request is all that a response depends on, besides the store.
@@ -109,6 +115,13 @@ func Respond(e *engine.Engine, request Request) (*Response, error) {
 }
 
 func (r *responder) route(path string) (*Response, error) {
+	some, err := anyPublished(r.e)
+	if err != nil {
+		return nil, err
+	}
+	if !some {
+		return nil, engine.ErrNotFound
+	}
 	switch path {
 	case robotsPath:
 		return r.robots()
@@ -196,7 +209,7 @@ func (r *responder) routeMessage(v *view, kind, path string) (*Response, error) 
 	case kind == "previews":
 		return preview(&m, rest)
 	case kind == "emoji":
-		return r.emoji(&m, rest)
+		return r.emoji(v, &m, rest)
 	}
 	return nil, engine.ErrNotFound
 }

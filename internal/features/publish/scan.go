@@ -12,8 +12,9 @@ const (
 	pageMessages = 100
 	pageBytes    = 256 << 10 // of text, after which a page ends
 	// maxExamined bounds the messages that one page steps over, such as those of a raid.
-	maxExamined = 2000
-	firstBatch  = 2 // messages; many scans need only one
+	maxExamined   = 2000
+	listedThreads = 20
+	firstBatch    = 2 // messages; many scans need only one
 )
 
 // visitor receives the messages of a scan until it returns false.
@@ -200,5 +201,39 @@ func (v *view) days(year int) ([]time.Time, error) {
 			days = append(days, day)
 			from = day.AddDate(0, 0, 1)
 		}
+	})
+}
+
+// activeThread is a thread with a public root and a public reply.
+type activeThread struct{ root, lastReply engine.ID }
+
+// newestThreads returns the threads that were answered last, among the messages that one page may examine. It
+// leaves out a thread whose root is not public: that has no title, and its replies are on the pages of their days.
+func (v *view) newestThreads() ([]activeThread, error) {
+	return shared(v, "newest threads", func(v *view) ([]activeThread, error) {
+		var threads []activeThread
+		seen := map[engine.ID]bool{}
+		err := v.backwards(engine.ID{}, func(m *engine.Message) (bool, error) {
+			if m.ReplyTo.IsZero() || seen[m.ReplyTo] {
+				return true, nil
+			}
+			shown, err := v.shows(m)
+			if err != nil || !shown {
+				return true, err
+			}
+			seen[m.ReplyTo] = true
+			rootShown, err := v.showsID(m.ReplyTo)
+			if err != nil {
+				return false, err
+			}
+			if rootShown {
+				threads = append(threads, activeThread{root: m.ReplyTo, lastReply: m.ID})
+			}
+			return len(threads) < listedThreads, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		return threads, nil
 	})
 }

@@ -11,10 +11,17 @@ import (
 type Validity struct {
 	Marks engine.Marks
 	Until time.Time // zero: only a write can end it
+
+	conditions []func() bool // what has neither a mark nor a time
 }
 
 // Holds reports whether a new read would give the same result.
 func (v *Validity) Holds(e *engine.Engine) bool {
+	for _, holds := range v.conditions {
+		if !holds() {
+			return false
+		}
+	}
 	return e.Store().Fresh(v.Marks...) && (v.Until.IsZero() || e.Now().Before(v.Until))
 }
 
@@ -26,6 +33,7 @@ func (v *Validity) endBy(t time.Time) {
 
 func (v *Validity) include(other *Validity) {
 	v.Marks = append(v.Marks, other.Marks...)
+	v.conditions = append(v.conditions, other.conditions...)
 	v.endBy(other.Until)
 }
 
@@ -73,19 +81,24 @@ func (v *view) showsPost(id, author engine.ID) (bool, error) {
 	if !v.publication.Covers(id) {
 		return false, nil
 	}
-	shown, known := v.authors[author]
+	return v.showsAuthor(author)
+}
+
+// showsAuthor reports whether a user's messages and reactions are public.
+func (v *view) showsAuthor(user engine.ID) (bool, error) {
+	shown, known := v.authors[user]
 	if known {
 		return shown, nil
 	}
-	shown, err := v.showsAuthor(author)
+	shown, err := v.judgeAuthor(user)
 	if err != nil {
 		return false, err
 	}
-	v.authors[author] = shown
+	v.authors[user] = shown
 	return shown, nil
 }
 
-func (v *view) showsAuthor(user engine.ID) (bool, error) {
+func (v *view) judgeAuthor(user engine.ID) (bool, error) {
 	v.valid.Marks.Add(v.e, engine.About(engine.AboutUser, user, engine.ID{}))
 	v.valid.Marks.Add(v.e, engine.AboutRecordType(user, engine.Probations.Name))
 	now := v.e.Now()
@@ -169,8 +182,10 @@ func (v *view) countReplies(root engine.ID, limit int) (n int, last time.Time, e
 		}
 		var shown bool
 		shown, failure = v.showsPost(r.ID, r.User)
-		if shown && n == 0 { // the newest replies may be open streams
+		if shown { // the index does not say which replies are open streams
 			shown, failure = v.showsID(r.ID)
+		}
+		if shown && n == 0 {
 			last = r.ID.Time().Std()
 		}
 		if shown {

@@ -12,7 +12,7 @@ export type Route =
   | { kind: "home" }
   | { kind: "activity"; unread?: true }
   | { kind: "admin"; section: string }
-  | { kind: "register"; invite: string }
+  | { kind: "register"; invite: string; to?: string } // see auth/destination.ts
   | { kind: "password"; token: string }
   | { kind: "mail"; page: string; token: string } // also the consent page
   | { kind: "link"; outcome: string }
@@ -22,7 +22,8 @@ export const route = signal<Route>({ kind: "home" });
 
 export function parseRoute(hash: string): Route {
   const invite = /[#?&]invite=([^&]+)/.exec(hash)?.[1] ?? "";
-  if (invite || hash.startsWith("#/register")) return { kind: "register", invite: tokenOf(invite) };
+  const to = /[?&]to=([^&]+)/.exec(hash)?.[1];
+  if (invite || hash.startsWith("#/register")) return { kind: "register", invite: tokenOf(invite), ...(to && { to }) };
   const token = /[#?&]password=([^&]+)/.exec(hash)?.[1];
   if (token) return { kind: "password", token: tokenOf(token) };
   const mail = /^#(reset|email|unsubscribe|authorize)\b=?(\w*)/.exec(hash);

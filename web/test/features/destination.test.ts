@@ -6,7 +6,11 @@ import { parseRoute } from "../../src/state/route.ts";
 test.each(["#/room/R", "#/room/R/M", "#/room/R/thread/T/M", "#/room/caf%C3%A9"])("registration returns to %s", (href) => {
   location.hash = href;
   location.hash = registrationHref();
-  expect(parseRoute(location.hash)).toEqual({ kind: "register", invite: "" });
+  expect(parseRoute(location.hash)).toMatchObject({ kind: "register", invite: "" });
+  expect(destination()).toBe(href);
+
+  location.hash = `#/register?invite=CODE&to=${href.slice(1)}`;
+  expect(parseRoute(location.hash)).toMatchObject({ kind: "register", invite: "CODE" });
   expect(destination()).toBe(href);
 });
 

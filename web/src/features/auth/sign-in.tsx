@@ -48,8 +48,15 @@ export function AccountPage() {
   if (r.kind === "mail" && r.page === "authorize") return signedIn ? <Authorize request={authorizationRequest()} /> : <SignIn invite="" />;
   if (r.kind === "mail" && (signedIn || r.page !== "email")) return <MailPage key={r.token} page={r.page} token={r.token} />;
   if (r.kind !== "register") return <SignIn invite="" />;
+  if (signedIn && r.to) return <Arrive />;
   const Page = signedIn ? AcceptInvitation : location.hash.startsWith(signInWith) ? SignIn : Register;
   return <Page key={r.invite} invite={r.invite} />;
+}
+
+/** Leads a person who is signed in from the registration's address to its room. */
+function Arrive() {
+  useEffect(() => location.replace(destination()), []);
+  return <Starting />;
 }
 
 const Consent = lazy<{ request: string }>(async () => (await import("../oauth/consent.tsx")).Consent, undefined, () => <p class="form-error">{words.unreachable}</p>);
@@ -122,7 +129,8 @@ function Register({ invite }: { invite: string }) {
   if (!verdict) return <Starting />;
   const { registration = "open" } = community.value;
   const ended = (words.invitationEnded as Record<string, string>)[verdict.refused?.fields[0]?.code ?? ""];
-  const other = <Other question={words.haveOne} href={invite && !verdict.setup && !ended ? signInWith + encodeURIComponent(invite) : destination()} link={words.signIn} />;
+  const to = destination();
+  const other = <Other question={words.haveOne} href={invite && !verdict.setup && !ended && to === home ? signInWith + encodeURIComponent(invite) : to} link={words.signIn} />;
   const closed = registration === "closed" && !verdict.setup;
   // A closed server still accepts invitations through a provider that has rules.
   const onlyProvider = closed && invite ? providerHasRules.value : providerOnly.value;
@@ -148,7 +156,8 @@ function Register({ invite }: { invite: string }) {
       if (e instanceof ServerError && e.fields[0]?.field === "username" && /[^\w.-]/.test(username)) e.message = words.badUsername;
       throw e;
     });
-    if (await admitted(chat, attempt)) goTo(verdict.setup ? "#/admin/setup" : destination());
+    // With a room in the address, Arrive leads there.
+    if ((await admitted(chat, attempt)) && to === home) goTo(verdict.setup ? "#/admin/setup" : home);
   };
   return (
     <Account title={words.makeAccount} intro={verdict.setup ? words.firstAccount : invite && words.invited} other={other} invite={invite}>

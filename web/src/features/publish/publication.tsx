@@ -1,15 +1,18 @@
 // Publishes a room on the web, and ends that. A room's settings and the administration area both show this.
 
-import type { Room } from "@klatch/client";
+import { hasCode, type Publication as Published, type PublicationList, type Room } from "@klatch/client";
 import { useSignal } from "@preact/signals";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/dialog-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
+import { community } from "../../state/community.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { inviteLink } from "../../state/links.ts";
 import { isAppMode, mayOnServer } from "../../state/rights.ts";
 import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
-import { Form, type Field, type Values } from "../../ui/form.tsx";
+import { fieldError, Form, type Field, type Values } from "../../ui/form.tsx";
 import { LinkField } from "../../ui/link-field.tsx";
 import { agrees } from "../../ui/prompt.tsx";
 import { Section } from "../../ui/section.tsx";
@@ -31,23 +34,45 @@ interface PublicationProps {
   changed: (room: Room) => void;
 }
 
+/** Loads a published room's invitation, which its members are not sent. */
+function useDetails(chat: Chat, room: string, published: boolean) {
+  const details = useSignal<Published | undefined>(undefined);
+  useEffect(() => {
+    if (!published) details.value = undefined;
+    if (!published || details.peek()) return;
+    api.request<PublicationList>("GET", `/admin/publications?room=${room}`).then(
+      (list) => (details.value = list.items[0]),
+      (e: unknown) => chat.report(sentence(errorText(e))),
+    );
+  }, [room, published]);
+  return details;
+}
+
 export function Publication({ chat, room: r, changed }: PublicationProps) {
   const text = words.publishing;
   const path = `/admin/rooms/${r.id}/publication`;
   const name = isolated(roomName(r));
   const published = Boolean(r.published_from);
   const whole = r.published_from === fromBeginning;
+  const details = useDetails(chat, r.id, published);
   const box = useRef<HTMLDivElement>(null);
   const switches = useSignal(0);
   // The button that had the focus is gone after a switch.
   useLayoutEffect(() => void (switches.value && box.current?.querySelector("input")?.focus()), [switches.value]);
 
-  const publish = async (values: Values): Promise<void | false> => {
+  const send = (choice: object): Promise<Published> =>
+    api.request<Published>("PUT", path, choice).catch((e: unknown) => {
+      throw hasCode(e, "invalid_field") ? fieldError("invite", text.inviteRefused) : e;
+    });
+  const publish = async (values: Values, edited: Values): Promise<void | false> => {
+    if (published && Object.keys(edited).length === 0) return;
     const earlier = values["earlier"] === "true";
-    if (published && earlier === whole) return;
+    const choice = { earlier, invite: values["invite"]!.trim() };
+    await send({ ...choice, dry_run: true }); // a mistake shows before the question
+    // Each request with the history also adds what was imported since the last.
     const exposesMore = !published || earlier;
     if (exposesMore && !(await agrees(text.ask(name), `${earlier ? text.wholeHistory : text.fromNow} ${text.copiesStay}`, text.publish))) return false;
-    await api.request("PUT", path, { earlier });
+    details.value = await send(choice);
     changed(await api.room(r.id));
     if (!published) switches.value++;
   };
@@ -57,14 +82,20 @@ export function Publication({ chat, room: r, changed }: PublicationProps) {
     changed(await api.room(r.id));
     switches.value++;
   };
-  const fields: Field[] = [{ name: "earlier", label: text.earlier, hint: text.earlierHint, type: "checkbox", value: String(whole) }];
+  const code = details.value?.invite;
+  const inviteHint = community.value.registration === "open" ? text.inviteHint : `${text.inviteHint} ${text.inviteNeeded}`;
+  const fields: Field[] = [
+    { name: "earlier", label: text.earlier, hint: text.earlierHint, type: "checkbox", value: String(whole) },
+    { name: "invite", label: text.invite, hint: inviteHint, value: code ? inviteLink(code) : "", autocomplete: "off" },
+  ];
   return (
     <div ref={box} class="publication" data-testid="publication">
       {published ? (
         <>
           <Section key="published" title={text.on}>
             <LinkField label={text.address} link={publicRoomLink(chat, r.id)} until={whole ? text.showsAll : text.showsLater} />
-            <Form fields={fields} submit={words.save} then={publish} stays />
+            {details.value?.joinable === false && <p class="soft" data-testid="not-joinable">{text.notJoinable}</p>}
+            {details.value && <Form fields={fields} submit={words.save} then={publish} stays />}
           </Section>
           <Section title={text.unpublish}>
             <p class="soft">{text.unpublishText}</p>

@@ -54,7 +54,7 @@ function Face({ chat }: { chat: Chat }) {
   if (phase === "out" || "token" in r) return <AccountPage />;
   if (phase === "failed") return <Unreachable />;
   const me = chat.store.me.value;
-  if (r.kind === "register" && r.invite && me?.role === "guest") return <AccountPage />;
+  if (r.kind === "register" && (r.to || (r.invite && me?.role === "guest"))) return <AccountPage />;
   if (r.kind === "admin") return <Admin key={me?.id} section={r.section} />;
   return <Shell key={me?.id} />; // no typed text passes to the next user
 }
