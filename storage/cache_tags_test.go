@@ -95,7 +95,7 @@ func TestSubjects(t *testing.T) {
 		{"a disabled account", "user:ann", func() *engine.Event {
 			return near.event(engine.KindAccountSet, zero, ann, &engine.AccountSet{Disabled: new(bool)})
 		}},
-		{"a ban", "", func() *engine.Event {
+		{"a ban", "user:ann", func() *engine.Event {
 			return near.event(engine.KindUserBanned, zero, ann, &engine.UserBanned{})
 		}},
 		{"a room", "public role:ann room room:lobby rooms:ann", func() *engine.Event {

@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/archive"
 	"github.com/klatch-chat/klatch/internal/features/references"
 	"github.com/klatch-chat/klatch/internal/features/roomrestore"
 	"github.com/klatch-chat/klatch/internal/features/takeout"
@@ -208,10 +209,10 @@ func TestDownload(t *testing.T) {
 	s := fill(t)
 	download := func(who *engine.Identity) ([]byte, error) {
 		var out bytes.Buffer
-		must(t, takeout.New(s.Engine, features.All, nil).Write(t.Context(), &out, who, s.user))
-		archive, err := zip.NewReader(bytes.NewReader(out.Bytes()), int64(out.Len()))
+		must(t, takeout.New(s.Engine, features.All, archive.New(nil)).Write(t.Context(), &out, who, s.user))
+		zipped, err := zip.NewReader(bytes.NewReader(out.Bytes()), int64(out.Len()))
 		must(t, err)
-		return fs.ReadFile(archive, "records.json")
+		return fs.ReadFile(zipped, "records.json")
 	}
 	text, err := download(&engine.Identity{User: s.user})
 	must(t, err)
