@@ -64,7 +64,10 @@ function askPersonHold(chat: Chat, chosen?: Person): void {
 }
 
 /** Says what a new hold keeps, and offers to hold the public rooms that it does not. */
-function showPlaced({ hold, kept_rooms: kept, not_kept: rooms, more_not_kept: more, warning }: PlacedHold): void {
+function showPlaced(placed: PlacedHold): void {
+  const { hold, kept_rooms: kept, not_kept: rooms, more_not_kept: more, warning } = placed;
+  const keptPublic = (placed.kept_public ?? []).map((r) => isolated(r.name || words.deletedRoom));
+  if (placed.more_kept_public) keptPublic.push("…");
   const load = async (_: string, after: string) => {
     const held = new Set((await get<HoldList>("/admin/holds")).rooms.map((r) => r.room));
     return pageOf(rooms.map((r) => ({ ...r, held: held.has(r.room) })), after);
@@ -78,6 +81,7 @@ function showPlaced({ hold, kept_rooms: kept, not_kept: rooms, more_not_kept: mo
   });
   show(words.holds.placed(isolated(`@${hold.username}`)), [
     <p>{words.holds.kept(number(kept))}</p>,
+    keptPublic.length > 0 && <p>{words.holds.keptPublic(keptPublic.join(", "))}</p>,
     warning && <p class="form-error"><bdi>{warning}</bdi></p>,
     <p>{rooms.length > 0 ? words.holds.notKept : words.holds.notPublic}</p>,
     rooms.length > 0 && <List load={load} row={roomRow} empty="" />,

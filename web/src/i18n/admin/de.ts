@@ -360,6 +360,7 @@ export const words: AdminWords = {
     placed: (name) => `Löschsperre für ${name} gesetzt`,
     kept: (count) => `Geschützte private Räume und Direktunterhaltungen: ${count}. Spätere sind ebenfalls geschützt.`,
     notKept: "Ihre Beiträge in diesen öffentlichen Räumen bleiben nicht erhalten, außer du setzt auch dort eine Löschsperre. Diese gilt für die Nachrichten aller.",
+    keptPublic: (rooms) => `Ebenfalls für alle darin erhalten, weil sie einmal privat waren: ${rooms}`,
     moreNotKept: (count) => `Weitere solche Räume: ${count}. Sperre diese und wiederhole die Löschsperre, um den Rest zu sehen.`,
     othersStay: "Andere Fälle und Sperren von Räumen bleiben bestehen.",
   },

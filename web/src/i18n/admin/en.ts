@@ -358,6 +358,7 @@ export const en = {
     placed: (name: string) => `${name} is on hold`,
     kept: (count: string) => `Private rooms and direct conversations that are kept: ${count}. Later ones are kept too.`,
     notKept: "Their posts in these public rooms are not kept, unless you put the rooms on hold too. That keeps everyone’s messages there.",
+    keptPublic: (rooms: string) => `Also kept, for everyone in them, because they were private once: ${rooms}`,
     moreNotKept: (count: string) => `More such rooms: ${count}. Hold these, and repeat this hold to see the rest.`,
     othersStay: "Other cases and holds on rooms stay.",
   },

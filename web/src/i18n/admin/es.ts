@@ -360,6 +360,7 @@ export const words: AdminWords = {
     placed: (name) => `${name} está bajo conservación`,
     kept: (count) => `Salas privadas y conversaciones directas conservadas: ${count}. Las futuras también se conservan.`,
     notKept: "Sus mensajes en estas salas públicas no se conservan, salvo que también les impongas la conservación. Eso guarda allí los mensajes de todos.",
+    keptPublic: (rooms) => `También se conservan, para todos sus miembros, porque fueron privadas: ${rooms}`,
     moreNotKept: (count) => `Más salas así: ${count}. Conserva estas y repite la medida para ver el resto.`,
     othersStay: "Los demás casos y la conservación de salas se mantienen.",
   },

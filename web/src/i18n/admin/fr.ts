@@ -360,6 +360,7 @@ export const words: AdminWords = {
     placed: (name) => `${name} est sous gel`,
     kept: (count) => `Salons privés et conversations directes conservés\u00a0: ${count}. Les suivants le seront aussi.`,
     notKept: "Ses messages dans ces salons publics ne sont pas conservés, sauf si vous les mettez aussi sous gel. Les messages de tous y sont alors conservés.",
+    keptPublic: (rooms) => `Également conservés, pour tous leurs membres, car ils ont été privés\u00a0: ${rooms}`,
     moreNotKept: (count) => `Autres salons concernés\u00a0: ${count}. Mettez ceux-ci sous gel, puis répétez ce gel pour voir la suite.`,
     othersStay: "Les autres dossiers et les gels de salons restent en place.",
   },
