@@ -202,6 +202,7 @@ type Account struct {
 	Subject string `json:"sub,omitempty"` // the subject of another backend's JWTs that sign in to it
 
 	Suspended bool `json:"suspended,omitempty"` // it is disabled only until its identity provider confirms it at a sign-on
+	Banned    bool `json:"banned,omitempty"`    // it is banned from the server; only when accounts are listed or shown
 }
 
 // Invitation is an invitation, without its token.

@@ -75,6 +75,17 @@ var sortedParam = feature.Parameter{Name: "sorted", Key: "accounts_sorted", Sche
 type accountList feature.List[engine.Account]
 
 func listAccounts(_ context.Context, c *feature.Call, _ feature.None) (accountList, error) {
+	list, err := readAccounts(c)
+	if err != nil {
+		return accountList{}, err
+	}
+	for i := range list.Items {
+		_, list.Items[i].Banned = c.Engine.Bans().OfUser(list.Items[i].ID)
+	}
+	return list, nil
+}
+
+func readAccounts(c *feature.Call) (accountList, error) {
 	f := feature.ListFilter{Search: c.Query.Get("search"), Kind: c.Query.Get("kind")}
 	if c.Query.Has("search") && f.Kind == "" {
 		items, err := AccountsNamed(c.Engine, c.Who, f.Search, c.Limit)
@@ -106,6 +117,8 @@ func describe(a engine.Account) (role, state string) {
 	}
 	if a.Deleted {
 		state = "deleted"
+	} else if a.Banned {
+		state = "banned"
 	} else if a.Suspended {
 		state = "suspended"
 	} else if a.Disabled {
@@ -129,7 +142,12 @@ func (a *AccountText) Fields(string) []string {
 }
 
 func showAccount(_ context.Context, c *feature.Call, _ feature.None) (engine.Account, error) {
-	return Get(c.Engine, c.Who, c.User)
+	a, err := Get(c.Engine, c.Who, c.User)
+	if err != nil {
+		return engine.Account{}, err
+	}
+	_, a.Banned = c.Engine.Bans().OfUser(a.ID)
+	return a, nil
 }
 
 // newAccount is a new account.
