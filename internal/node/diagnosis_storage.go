@@ -54,7 +54,7 @@ func (d *diagnosis) storageProblems() []feature.Problem {
 	}, {
 		Name: "backup_failing", Title: "The continuous backup fails", Critical: true, After: 30 * time.Second, Find: finding(d.findFailingBackup),
 		Consequence: "A restore would lack messages or files.",
-		Remedy:      "Remove the cause, which is usually the bucket or its credentials. The backup catches up by itself, but new environment variables need a restart." + outbound.ProxyAdvice,
+		Remedy:      "Remove the cause that was found, such as wrong credentials or a second history in the bucket. The backup then catches up by itself, but new environment variables need a restart." + outbound.ProxyAdvice,
 	}, {
 		Name: "backup_late", Title: "The continuous backup is behind", Find: d.findLateBackup,
 		Consequence: "A restore would lack the newest messages or files.",
