@@ -87,7 +87,7 @@ func (c *Converter) Message(m *engine.Message) (Message, error) {
 	if err != nil {
 		return Message{}, err
 	}
-	out.Quote, err = c.quote(m, hints.Quote)
+	out.Quote, err = c.quote(m)
 	if err != nil {
 		return Message{}, fmt.Errorf("read quoted message: %w", err)
 	}
@@ -114,6 +114,15 @@ func hintsOf(m *engine.Message) hints {
 	}
 	_ = json.Unmarshal(m.Data, &data) // a value of another type is no hint
 	return data.Klatch
+}
+
+// QuotedBy returns the message that a reply answers. Within a thread, its data can name another one than the root.
+func QuotedBy(reply *engine.Message) engine.ID {
+	named, err := engine.ParseID(hintsOf(reply).Quote)
+	if err != nil || named.IsZero() {
+		return reply.ReplyTo
+	}
+	return named
 }
 
 func (c *Converter) author(id engine.ID) (Author, error) {
@@ -234,14 +243,11 @@ func (c *Converter) poll(m *engine.Message) (string, *Poll, error) {
 }
 
 // quote returns the quotation above a reply. Within a thread, the data can name another reply than the root.
-func (c *Converter) quote(m *engine.Message, hint string) (*Quote, error) {
+func (c *Converter) quote(m *engine.Message) (*Quote, error) {
 	if m.ReplyTo.IsZero() {
 		return nil, nil
 	}
-	id := m.ReplyTo
-	if named, err := engine.ParseID(hint); err == nil && !named.IsZero() {
-		id = named
-	}
+	id := QuotedBy(m)
 	if id == c.Root {
 		return nil, nil
 	}

@@ -2,7 +2,6 @@ package transcript
 
 import (
 	"cmp"
-	"encoding/json"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/document"
@@ -17,7 +16,7 @@ func (c *conversation) quote(reply *engine.Message) (*document.Quote, error) {
 	if reply.ReplyTo.IsZero() {
 		return nil, nil
 	}
-	m, err := c.readInPeriod(quotedBy(reply))
+	m, err := c.readInPeriod(document.QuotedBy(reply))
 	if err != nil {
 		return nil, err
 	}
@@ -42,13 +41,6 @@ func (c *conversation) quote(reply *engine.Message) (*document.Quote, error) {
 	}
 	quote.Excerpt = "[deleted message] " + excerptOf(&d.Message)
 	return quote, nil
-}
-
-// quotedBy returns the message that a reply answers. Within a thread, its data can name another one than the root.
-func quotedBy(reply *engine.Message) engine.ID {
-	var data struct{ Klatch struct{ Quote engine.ID } }
-	_ = json.Unmarshal(reply.Data, &data) // any client may have written it
-	return cmp.Or(data.Klatch.Quote, reply.ReplyTo)
 }
 
 func excerptOf(m *engine.Message) string {
