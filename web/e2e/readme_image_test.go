@@ -56,6 +56,7 @@ func TestReadmeImage(t *testing.T) {
 	ada.Size(375, 780, "dark")
 	ada.Run(chromedp.Navigate("http://" + n.addr + "/public/" + room + "/" + time.Now().UTC().Format(time.DateOnly)))
 	ada.Until("see the public page", `document.body.textContent.includes("Join to reply")`)
+	ada.Eval(`document.documentElement.style.fontFamily = "Roboto, system-ui"`)
 	phone := capture()
 
 	ada.Run(chromedp.Navigate("about:blank"))

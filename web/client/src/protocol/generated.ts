@@ -24,6 +24,8 @@ export interface Account {
   created_at: string;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+  /** It is banned from the server; only when accounts are listed or shown */
+  banned?: boolean;
   last_sign_in_at?: string;
   /** The subject of another backend's JWTs that sign in to it */
   sub?: string;
@@ -2800,12 +2802,40 @@ export interface Publication {
   earlier: boolean;
   /** The URL of its page, relative to the server's */
   path: string;
+  /** Readers can create an account now. Otherwise the pages say "Sign in to reply" */
+  joinable: boolean;
+  /** The code of the chosen invitation, which may have ended */
+  invite?: string;
 }
 
-/** Says which messages of a room to publish. A room that is published already keeps its start */
+/** A publication, and what the request removes from the previous one */
+export interface PublicationChange {
+  room: string;
+  name: string;
+  /** When it was published */
+  since: string;
+  /** Messages from before that time are published too */
+  earlier: boolean;
+  /** The URL of its page, relative to the server's */
+  path: string;
+  /** Readers can create an account now. Otherwise the pages say "Sign in to reply" */
+  joinable: boolean;
+  /** Earlier messages were published, and no longer are */
+  hides_earlier?: boolean;
+  /** An invitation was chosen, and no longer is */
+  hides_invite?: boolean;
+  /** The code of the chosen invitation, which may have ended */
+  invite?: string;
+}
+
+/** Says what a room shows to the web. It replaces an earlier choice, but the room keeps its start */
 export interface PublicationChoice {
+  /** Check the choice, and change nothing */
+  dry_run?: boolean;
   /** Adds the whole history: also what has been imported, and what was written while the room was private or unpublished */
   earlier?: boolean;
+  /** The link or code of a public invitation. The pages offer it to their readers while it works */
+  invite?: string;
 }
 
 /** A page of the published rooms */
