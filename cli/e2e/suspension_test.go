@@ -90,9 +90,10 @@ func TestSuspendedIsLikeDisabled(t *testing.T) {
 			o.do(token, "POST", "/admin/users/colleague/password-link", jsonObject{}).Token}
 	}
 	suspended, disabled, active := appoint("sue"), appoint("dis"), appoint("act")
-	o.do(o.admin, "PATCH", "/admin/users/"+disabled.id, jsonObject{"disabled": true})
 	provider.set("sue", jsonObject{"removed": true})
 	await(t, "the suspension", func() bool { return o.audited("provider_suspend_user") == 1 })
+	// The audit log shows a batch before its commit has invalidated the caches. This later write waits for that.
+	o.do(o.admin, "PATCH", "/admin/users/"+disabled.id, jsonObject{"disabled": true})
 
 	compare := func(data string) {
 		t.Helper()

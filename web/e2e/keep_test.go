@@ -196,7 +196,8 @@ func TestRevoked(t *testing.T) {
 	clearCookies(ada)
 	ada.Run(chromedp.Navigate(n.url()))
 	ada.Until("be asked to sign in", `document.querySelector("main h1")?.textContent === "Sign in"`)
-	ada.Until("have nothing kept of who was here", `localStorage.length === 0`)
+	// The device's time zone outlasts a session that ends by itself. It is stored only if an input followed its script's load.
+	ada.Until("have nothing kept of who was here", `Object.keys(localStorage).every((key) => key === "klatch.time-zone")`)
 }
 
 // TestNewBuild exchanges the page for another build under a page that is open.
