@@ -42,6 +42,7 @@ const labels = (): Texts => ({
   claim: words.groupClaim,
   former_username: words.formerUsername,
   guest_rooms: words.guests,
+  invite: words.invitation,
   keep: words.someKept,
   keep_s: common.keepMessages,
   mention_everyone: words.whoMentionsEveryone,
