@@ -374,28 +374,26 @@ func containsID(sorted []engine.ID, id engine.ID) bool {
 	return found
 }
 
-// roomsWrittenIn lists the rooms that have a message of a person, also a deleted one, in order of ID. It reads
-// one message of each.
+// roomsWrittenIn lists the rooms that have a message of a person, also a deleted one, in order of ID. Each call
+// of the store walks the person's part of the search index, so the pages are large.
 func roomsWrittenIn(ctx context.Context, e *engine.Engine, person engine.ID) ([]engine.ID, error) {
 	var rooms []engine.ID
-	query := engine.AuthorQuery{User: person, Deleted: true, Limit: 1}
+	query := engine.AuthorQuery{User: person, Deleted: true, Limit: 2000}
 	for {
 		page, err := e.Store().MessagesBy(ctx, query)
 		if err != nil {
 			return nil, err
 		}
-		switch {
-		case len(page.Items) > 0:
-			room := page.Items[0].Room
-			rooms = append(rooms, room)
-			query.After = engine.MessageRef{Room: room, Message: engine.MakeID(e.Newest()+1, 0)}
-			if len(rooms) > 1 && rooms[len(rooms)-2] == room { // they have just posted there again
-				rooms = rooms[:len(rooms)-1]
-			}
-		case page.Next != nil:
-			query.After = *page.Next
-		default:
+		for _, m := range page.Items {
+			rooms = append(rooms, m.Room)
+		}
+		rooms = slices.Compact(rooms)
+		if page.Next == nil {
 			return rooms, nil
+		}
+		query.After = *page.Next
+		if len(rooms) > 0 && rooms[len(rooms)-1] == query.After.Room { // skip the rest of that room
+			query.After.Message = engine.MakeID(e.Newest()+1, 0)
 		}
 	}
 }
