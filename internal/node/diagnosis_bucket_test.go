@@ -52,7 +52,7 @@ func TestRemedyOfAFailingBackup(t *testing.T) {
 		x.postStatus("during the outage")
 		x.begins("backup_failing", "503")
 		x.wantRestorable(direct, "during the outage", false)
-		x.advises("backup_failing", "usually the bucket or its credentials. The backup catches up by itself")
+		x.advises("backup_failing", "such as wrong credentials or a second history in the bucket. The backup then catches up by itself")
 		down.Store(false)
 		x.ends("backup_failing")
 		x.wantRestorable(direct, "during the outage", true)
