@@ -2,7 +2,7 @@
 #   docker build --build-arg VERSION=$(git describe --tags --always) -t klatch .
 #   docker run -p 8080:8080 -v klatch:/var/lib/klatch klatch
 # See docs/run/containers.md.
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -21,7 +21,7 @@ var searchPrefix = append([]byte{kindLocal}, localSearch+"/"...)
 
 // searchVersion is the version of the index: its format, and how texts are divided into words. An
 // index of another version is deleted and made again.
-const searchVersion = 5
+const searchVersion = 6
 
 // searchShare is the part of Options.Memory that a tail may take. There are two. Writing one takes
 // as much again, and so do the recent posts.

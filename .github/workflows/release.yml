@@ -33,12 +33,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache: false # a release trusts nothing that other runs wrote
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: make web test release check-release
       - uses: actions/upload-artifact@v4
         with:
@@ -98,7 +98,7 @@ jobs:
           name: release
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: |
           registry=$(npm config get registry)
           npm config set "${registry#https:}:_authToken" "$NODE_AUTH_TOKEN"

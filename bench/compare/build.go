@@ -60,6 +60,13 @@ func buildCommit(ctx context.Context, commit, binary, dir string) error {
 		" -X github.com/klatch-chat/klatch/cli/version.linked=" + commit
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", binary, "-ldflags", flags, "./cli/klatch")
 	build.Dir, build.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+	module, err := output(exec.CommandContext(ctx, "git", "show", commit+":go.mod"))
+	if err != nil {
+		return err
+	}
+	if strings.Contains(module, "\ngo 1.26") { // its go-json-experiment does not compile beside encoding/json/v2
+		build.Env = append(build.Env, "GOEXPERIMENT=nojsonv2")
+	}
 	for _, cmd := range []*exec.Cmd{
 		exec.CommandContext(ctx, "git", "archive", "-o", dir+".tar", commit),
 		exec.CommandContext(ctx, "tar", "-xf", dir+".tar", "-C", dir),

@@ -2,11 +2,10 @@ package socketio
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // decoder converts the messages of a connection to packets. The attachments of a binary

@@ -3,10 +3,9 @@ package socketio
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"slices"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // FuzzDecoder sends the decoder a text and attachments. What it takes must be

@@ -3,12 +3,11 @@ package socketio
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"strconv"
 	"sync"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/klatch-chat/klatch/engine/socket"
 )

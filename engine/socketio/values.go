@@ -2,14 +2,13 @@ package socketio
 
 import (
 	"bytes"
+	jsonv1 "encoding/json"
 	stdjson "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"sync"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // encoder turns a program's arguments into a packet's JSON, the way
@@ -175,7 +174,7 @@ type binder struct {
 
 func (b *binder) bytes(from *jsontext.Decoder, to *[]byte) error {
 	if from.PeekKind() != '{' {
-		return json.SkipFunc
+		return errors.ErrUnsupported
 	}
 	object, err := from.ReadValue()
 	if err != nil {
@@ -191,7 +190,7 @@ func (b *binder) bytes(from *jsontext.Decoder, to *[]byte) error {
 
 func (b *binder) any(from *jsontext.Decoder, to *any) error {
 	if from.PeekKind() != '{' {
-		return json.SkipFunc
+		return errors.ErrUnsupported
 	}
 	object, err := from.ReadValue()
 	if err != nil {

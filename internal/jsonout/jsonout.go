@@ -1,7 +1,7 @@
 // Package jsonout appends the JSON of the values that make up most of a node's output: messages and users.
 // The bytes equal those of encoding/json without HTML escaping, which encodes their rare fields.
 //
-// Rejected: github.com/go-json-experiment/json, which also uses reflection. BenchmarkMessage compares the three.
+// Rejected: encoding/json/v2, which also uses reflection. BenchmarkMessage compares the three.
 package jsonout
 
 import (

@@ -3,13 +3,12 @@ package jsonout_test
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"io"
 	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
-
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/details"

@@ -2,11 +2,10 @@ package portable
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/klatch-chat/klatch/engine"
 )

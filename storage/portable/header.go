@@ -2,10 +2,9 @@ package portable
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/klatch-chat/klatch/engine"
 )

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
@@ -347,6 +348,15 @@ func TestLettersOfLibraries(t *testing.T) {
 	text.Set(string(all))
 	if sum := crc32.ChecksumIEEE(text.folded); sum != 0x4bfb2636 {
 		t.Errorf("the sum is %#x", sum)
+	}
+}
+
+// TestUnicodeVersion fails when Go or golang.org/x/text learn new letters, which stored indexes have skipped as
+// symbols. Raise searchVersion in package storage, and note the new version here.
+func TestUnicodeVersion(t *testing.T) {
+	const indexed = "17.0.0"
+	if unicode.Version != indexed || norm.Version != indexed {
+		t.Errorf("Go has Unicode %s, and package norm %s", unicode.Version, norm.Version)
 	}
 }
 

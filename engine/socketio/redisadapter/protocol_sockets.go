@@ -1,6 +1,7 @@
 package redisadapter
 
 import (
+	"encoding/json/jsontext"
 	"maps"
 	"net"
 	"net/http"
@@ -8,8 +9,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/klatch-chat/klatch/engine/socketio"
 )

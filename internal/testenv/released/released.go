@@ -50,7 +50,11 @@ func (r Release) Source(t testing.TB) (dir string) {
 func (r Release) Binary(t testing.TB) (path string) {
 	t.Helper()
 	source := r.Source(t)
-	return r.cached(t, "klatch", func(path string) error { return testenv.Build(path, source, "-buildvcs=false", "./cli/klatch") })
+	// The releases up to v0.7.0 have a version of go-json-experiment that does not compile beside encoding/json/v2.
+	environ := []string{"GOEXPERIMENT=nojsonv2"}
+	return r.cached(t, "klatch", func(path string) error {
+		return testenv.BuildWith(environ, path, source, "-buildvcs=false", "./cli/klatch")
+	})
 }
 
 // creating keeps the tests of one process from doing the same work twice.

@@ -2,12 +2,11 @@ package slack
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"io/fs"
 	"path"
 	"regexp"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/text/markup"
