@@ -94,29 +94,28 @@ func (id ID) Origin() Origin { return Origin(binary.BigEndian.Uint64(id[8:])) }
 func (id ID) Time() Time { return id.Stamp().Time() }
 
 // String returns the ULID text.
-func (id ID) String() string {
-	b, _ := id.AppendText(make([]byte, 0, idLen))
-	return string(b)
-}
+func (id ID) String() string { return string(id.appendULID(make([]byte, 0, idLen))) }
 
-// AppendText implements encoding.TextAppender.
-func (id ID) AppendText(b []byte) ([]byte, error) {
+func (id ID) appendULID(b []byte) []byte {
 	hi, lo := binary.BigEndian.Uint64(id[:8]), binary.BigEndian.Uint64(id[8:])
 	var text [idLen]byte
 	for i := idLen - 1; i >= 0; i-- {
 		text[i] = crockford[lo&31]
 		hi, lo = hi>>5, lo>>5|hi<<59
 	}
-	return append(b, text[:]...), nil
+	return append(b, text[:]...)
 }
 
-// MarshalText implements encoding.TextMarshaler. The zero ID is empty text.
-func (id ID) MarshalText() ([]byte, error) {
+// AppendText implements encoding.TextAppender, which encoding/json prefers to MarshalText. The zero ID is empty text.
+func (id ID) AppendText(b []byte) ([]byte, error) {
 	if id.IsZero() {
-		return []byte{}, nil
+		return b, nil
 	}
-	return id.AppendText(make([]byte, 0, idLen))
+	return id.appendULID(b), nil
 }
+
+// MarshalText implements encoding.TextMarshaler.
+func (id ID) MarshalText() ([]byte, error) { return id.AppendText(make([]byte, 0, idLen)) }
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (id *ID) UnmarshalText(b []byte) (err error) {

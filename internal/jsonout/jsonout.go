@@ -51,9 +51,7 @@ func List[T any](b []byte, items []T, item func([]byte, *T) []byte) []byte {
 
 // ID appends the quoted text of ID.MarshalText.
 func ID(b []byte, id engine.ID) []byte {
-	if b = append(b, '"'); !id.IsZero() {
-		b, _ = id.AppendText(b)
-	}
+	b, _ = id.AppendText(append(b, '"'))
 	return append(b, '"')
 }
 
