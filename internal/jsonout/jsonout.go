@@ -88,11 +88,13 @@ func String(b []byte, s string) []byte {
 			continue
 		}
 		c, size := utf8.DecodeRuneInString(s[i:])
-		if size == 1 || c == '\u2028' || c == '\u2029' { // an invalid byte has size 1, and becomes \ufffd
+		if size == 1 || c == '\u2028' || c == '\u2029' { // an invalid byte has size 1, and becomes U+FFFD
 			b = append(b, s[done:i]...)
 			done = i + size
 			if short := strings.IndexByte(EscapedBytes, s[i]); short >= 0 {
 				b = append(b, '\\', EscapeLetters[short])
+			} else if c == utf8.RuneError {
+				b = utf8.AppendRune(b, c)
 			} else {
 				b = append(b, '\\', 'u', hex[c>>12], hex[c>>8&15], hex[c>>4&15], hex[c&15])
 			}
