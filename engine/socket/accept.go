@@ -54,7 +54,7 @@ func (s *Server) Accept(w http.ResponseWriter, r *http.Request, a Accept) (*Conn
 		return nil, s.refuse(w, r, a, &Refusal{http.StatusServiceUnavailable, "the server is going away"})
 	}
 	c := s.newConn(a.Handler, subprotocol)
-	c.stream.frames.deflated = s.config.Compression && offersDeflate(r.Header)
+	c.stream.deflated = s.config.Compression && offersDeflate(r.Header)
 	if err := s.hijack(c, w); err != nil {
 		return nil, s.refuse(w, r, a, &Refusal{http.StatusHTTPVersionNotSupported, needsHTTP11})
 	}

@@ -166,7 +166,7 @@ func (c *Conn) Subprotocol() string { return c.subprotocol }
 
 // Compressed reports whether permessage-deflate was negotiated, so that compressed frames
 // may be sent. Uncompressed ones still may.
-func (c *Conn) Compressed() bool { return c.stream.frames.deflated }
+func (c *Conn) Compressed() bool { return c.stream.deflated }
 
 // RemoteAddr returns the address of the peer, which may be a proxy.
 func (c *Conn) RemoteAddr() string { return c.conn.RemoteAddr().String() }

@@ -84,7 +84,6 @@ func (c *Conn) readEnded(err error) {
 	s := &c.stream
 	code := engine.CloseCode(s.closeCode)
 	peer, isClose := err.(*gws.CloseError)
-	_, isViolation := s.err.(protocolError)
 	switch {
 	case isClose && !s.badClose():
 		s.ended = true
@@ -96,9 +95,6 @@ func (c *Conn) readEnded(err error) {
 	case s.err == nil && code == closeInternalError:
 		code = inflateCode(err)
 		c.shut(&ending{code: code, err: fmt.Errorf("inflate: %w", err)}, closeFrame(code, ""), true)
-	case isViolation:
-		code = closeProtocolError
-		fallthrough
 	case s.err == nil:
 		c.shut(&ending{code: code, err: fmt.Errorf("protocol violation: %w", err)}, closeFrame(code, ""), true)
 	default:

@@ -26,7 +26,7 @@ func (s *stream) readSimple() (parks bool) {
 			return false
 		}
 		s.in = s.in[len(frame):]
-		_ = s.follow(frame) // the scanner finds no error in a simple frame
+		s.follow(frame)
 		s.c.deliver(frame[0] == final|opBinary, payload)
 	}
 }

@@ -95,7 +95,7 @@ func randomFrames(t *testing.T, random *rand.Rand, config Config) (frames [][]by
 				{frame(opText, "no continuation follows")},
 				{frame(final, "no fragment precedes")},
 				{TextFrame([]byte("\x00\x00\x00\x00unmasked"))},
-				{padding, frame(final|reserved&^deflated|opText, "reserved")},
+				{padding, frame(final|0x30|opText, "reserved")},
 				{frame(final|deflated|opText, string(deflate(t, []byte("compressed"))))},
 				{frame(final|3, "unknown opcode")},
 				{masked(closeFrame(engine.CloseLeaving, ""))},

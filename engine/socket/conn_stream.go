@@ -20,6 +20,7 @@ var readBuffers = sync.Pool{New: func() any { return new([readBytes]byte) }}
 type stream struct {
 	net.Conn
 	c        *Conn
+	deflated bool // permessage-deflate is negotiated; fixed after the handshake
 	upgraded bool // the handshake is complete: from now on, gws calls Write and Close of its own accord
 
 	frames frameScanner
@@ -52,14 +53,12 @@ func (s *stream) Read(p []byte) (int, error) {
 	if err == errWouldBlock {
 		s.leave()
 	}
-	if err == nil {
-		err = s.follow(p[:n])
-	}
 	if err != nil {
 		s.err = err
 		s.release()
 		return 0, err
 	}
+	s.follow(p[:n])
 	return n, nil
 }
 
@@ -80,8 +79,8 @@ func (s *stream) read(p []byte) (int, error) {
 }
 
 // follow scans the frames. Only a complete frame is a sign of life.
-func (s *stream) follow(p []byte) error {
-	done, err := s.frames.advance(p)
+func (s *stream) follow(p []byte) {
+	done := s.frames.advance(p)
 	if done.frames > 0 {
 		s.c.seen.Store(s.c.server.timerWheel.tick.Load())
 		s.c.tally.framesIn.Add(uint64(done.frames))
@@ -89,7 +88,6 @@ func (s *stream) follow(p []byte) error {
 	if done.whole && s.c.wholeBy.Load() != 0 {
 		s.c.wholeBy.Store(0)
 	}
-	return err
 }
 
 // willWait is called before a read waits. The deadline of a message starts with the first

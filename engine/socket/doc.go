@@ -109,9 +109,8 @@
 // compression.
 //
 // gws decompresses, with at most eight decompressors of about 370 KiB for each subprotocol,
-// which are made for its first connection. It then ignores reserved bits, so boundary
-// checks them. It also closes with 1011 if decompression fails, where this package sends
-// 1009 for a message beyond the limit, and 1007 otherwise.
+// which are made for its first connection. It closes with 1011 if decompression fails, where
+// this package sends 1009 for a message beyond the limit, and 1007 otherwise.
 //
 // The compressor is klauspost's stateless one. It holds no memory between two messages,
 // whereas the others hold about 1 MB each. Its frames are up to a tenth larger for short

@@ -16,7 +16,6 @@ const (
 	opPong   = 0xA
 
 	final    = 0x80 // the FIN bit
-	reserved = 0x70 // the RSV bits
 	deflated = 0x40 // RSV1, as RFC 7692 uses it
 )
 

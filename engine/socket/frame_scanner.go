@@ -2,29 +2,13 @@ package socket
 
 import "encoding/binary"
 
-// protocolError is an error in a client's frames that gws does not detect.
-type protocolError string
-
-func (v protocolError) Error() string { return string(v) }
-
-const (
-	// errFrameLength is a 64-bit length with its highest bit set, which RFC 6455 forbids. gws
-	// would use it as a negative number and panic.
-	errFrameLength = protocolError("frame length has its highest bit set")
-
-	// errReservedBits is a reserved bit to which RFC 7692 gives no meaning. gws ignores them
-	// once permessage-deflate is negotiated.
-	errReservedBits = protocolError("reserved bits are set")
-)
-
 // frameScanner follows a client's stream of frames just far enough to find the end of each
-// frame and message. It also detects the errors that gws does not.
+// frame and message.
 type frameScanner struct {
-	header   [14]byte
-	have     uint8  // header bytes received
-	open     bool   // the message continues in another frame
-	deflated bool   // permessage-deflate is negotiated; fixed after the handshake
-	payload  uint64 // bytes of the present frame that have not arrived
+	header  [14]byte
+	have    uint8  // header bytes received
+	open    bool   // the message continues in another frame
+	payload uint64 // bytes of the present frame that have not arrived
 }
 
 // progress says what a part of the stream has completed.
@@ -40,7 +24,7 @@ func (b *frameScanner) atFrame() bool { return b.have == 0 && b.payload == 0 }
 func (b *frameScanner) atMessage() bool { return b.atFrame() && !b.open }
 
 // advance processes the next bytes of the stream.
-func (b *frameScanner) advance(p []byte) (done progress, err error) {
+func (b *frameScanner) advance(p []byte) (done progress) {
 	for len(p) > 0 {
 		if b.payload > 0 {
 			n := min(b.payload, uint64(len(p)))
@@ -53,39 +37,23 @@ func (b *frameScanner) advance(p []byte) (done progress, err error) {
 			if int(b.have) < b.headerLen() {
 				continue
 			}
-			if err := b.begin(); err != nil {
-				return done, err
-			}
+			b.begin()
 		}
 		if b.payload == 0 {
 			done.frames++
 			done.whole = done.whole || !b.open
 		}
 	}
-	return done, nil
+	return done
 }
 
 // begin parses a complete header.
-func (b *frameScanner) begin() error {
+func (b *frameScanner) begin() {
 	b.have = 0
-	opcode := b.header[0] & 0xf
-	if b.payload = b.payloadLen(); b.payload>>63 != 0 {
-		return errFrameLength
-	}
-	if b.deflated && !b.validReserved(opcode) {
-		return errReservedBits
-	}
-	if opcode < opClose {
+	b.payload = b.payloadLen()
+	if opcode := b.header[0] & 0xf; opcode < opClose {
 		b.open = b.header[0]&final == 0
 	}
-	return nil
-}
-
-// validReserved checks the reserved bits (RFC 7692, section 6.1): RSV1 is only for the
-// first frame of a message.
-func (b *frameScanner) validReserved(opcode byte) bool {
-	bits := b.header[0] & reserved
-	return bits == 0 || bits == deflated && (opcode == opText || opcode == opBinary)
 }
 
 // headerLen returns the length of the header, as far as the received bytes determine it.

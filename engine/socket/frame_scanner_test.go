@@ -30,11 +30,7 @@ func TestBoundary(t *testing.T) {
 			if rnd.IntN(3) == 0 {
 				n = min(1+rnd.IntN(70_000), len(stream)-at)
 			}
-			f, err := b.advance(stream[at : at+n])
-			if err != nil {
-				t.Fatal(err)
-			}
-			frames += f.frames
+			frames += b.advance(stream[at : at+n]).frames
 			at += n
 		}
 		if frames != 20 || !b.atFrame() {
@@ -56,13 +52,13 @@ func TestBoundaryOfMessages(t *testing.T) {
 	} {
 		frame := withFirst(step.first, masked(TextFrame([]byte("x"))))
 		for _, n := range []int{1, len(frame) - 2} {
-			if done, err := b.advance(frame[:n]); err != nil || done != (progress{}) || b.atMessage() {
-				t.Fatalf("step %d: %+v, %v inside the frame", i, done, err)
+			if done := b.advance(frame[:n]); done != (progress{}) || b.atMessage() {
+				t.Fatalf("step %d: %+v inside the frame", i, done)
 			}
 			frame = frame[n:]
 		}
-		if done, err := b.advance(frame); err != nil || done != (progress{1, step.whole}) || b.atMessage() != step.whole {
-			t.Fatalf("step %d: %+v, %v, atMessage %v", i, done, err, b.atMessage())
+		if done := b.advance(frame); done != (progress{1, step.whole}) || b.atMessage() != step.whole {
+			t.Fatalf("step %d: %+v, atMessage %v", i, done, b.atMessage())
 		}
 	}
 }
@@ -71,7 +67,7 @@ func TestBoundaryOfMessages(t *testing.T) {
 func TestBoundaryPastTheEndOfAMessage(t *testing.T) {
 	var b frameScanner
 	frame := masked(TextFrame([]byte("x")))
-	if done, _ := b.advance(append(frame, withFirst(opText, frame)...)); done != (progress{2, true}) || b.atMessage() {
+	if done := b.advance(append(frame, withFirst(opText, frame)...)); done != (progress{2, true}) || b.atMessage() {
 		t.Errorf("%+v, atMessage %v", done, b.atMessage())
 	}
 }

@@ -168,17 +168,14 @@ func TestGWSReadsOnlyWhenItHasNothing(t *testing.T) {
 	openGWS(t, s, l).ReadLoop()
 }
 
-// Why boundary.advance looks at the length's highest bit: remove the check
-// when this test fails.
-func TestGWSPanicsOnANegativeLength(t *testing.T) {
+// RFC 6455 forbids a 64-bit length with its highest bit set.
+func TestGWSRefusesANegativeLength(t *testing.T) {
 	s := &script{err: io.EOF, in: []byte{0x82, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1, 2, 3, 4}}
-	g := openGWS(t, s, &log{})
-	defer func() {
-		if recover() == nil {
-			t.Error("no panic")
-		}
-	}()
-	g.ReadLoop()
+	l := &log{}
+	openGWS(t, s, l).ReadLoop()
+	if got := fmt.Sprint(l.events); got != "[open close gws: protocol error]" {
+		t.Errorf("events: %s", got)
+	}
 }
 
 // Should gws ever write something of its own, it cannot overtake the outbox.
@@ -221,15 +218,19 @@ func TestGWSAnswersDeflate(t *testing.T) {
 	}
 }
 
-// Why boundary looks at the reserved bits.
-func TestGWSLooksAtNoReservedBitsWhenItInflates(t *testing.T) {
-	s := &script{err: io.EOF, in: slices.Concat(
-		withFirst(final|opText|0x20, masked(TextFrame([]byte("1")))),
-		withFirst(final|opPing|deflated, masked(newFrame(opPing, []byte("2")))))}
-	l := &log{}
-	openDeflatingGWS(t, s, l).ReadLoop()
-	if got := fmt.Sprint(l.events); got != "[open message 1 ping 2 close EOF]" {
-		t.Errorf("events: %s", got)
+// RFC 7692, section 6.1, allows only RSV1, and only in the first frame of a message.
+func TestGWSRefusesReservedBitsWhenItInflates(t *testing.T) {
+	text := masked(TextFrame([]byte("1")))
+	for name, frames := range map[string][]byte{
+		"RSV2":                   withFirst(final|opText|0x20, text),
+		"RSV1 of a ping":         withFirst(final|opPing|deflated, text),
+		"RSV1 of a continuation": slices.Concat(withFirst(opText, text), withFirst(final|deflated, text)),
+	} {
+		l := &log{}
+		openDeflatingGWS(t, &script{err: io.EOF, in: frames}, l).ReadLoop()
+		if got := fmt.Sprint(l.events); got != "[open close gws: protocol error]" {
+			t.Errorf("%s: events: %s", name, got)
+		}
 	}
 }
 

@@ -1,7 +1,6 @@
 package socket
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -102,11 +101,11 @@ func TestFloodAfterViolation(t *testing.T) {
 	_, _ = io.Copy(io.Discard, p.r)
 }
 
-func TestErrFrameLengthIsReported(t *testing.T) {
+func TestNegativeLengthIsAViolation(t *testing.T) {
 	_, c, p, r := one(t, Config{})
 	p.write([]byte{0x82, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0, 1, 2, 3, 4})
 	_ = p.Close()
-	if e := r.end(t, c); !errors.Is(e.err, errFrameLength) {
+	if e := r.end(t, c); e.code != closeProtocolError {
 		t.Errorf("closed with %v", e)
 	}
 }
