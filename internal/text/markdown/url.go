@@ -21,8 +21,8 @@ const (
 	fragmentSet = "\"<>`"
 	querySet    = "\"#<>"
 	webQuerySet = querySet + "'"
-	pathSet     = querySet + "?`{}"
-	userinfoSet = pathSet + "/:;=@[\\]^|"
+	pathSet     = querySet + "?^`{}"
+	userinfoSet = pathSet + "/:;=@[\\]|"
 )
 
 const (
@@ -176,7 +176,7 @@ func domainToASCII(host string) (string, bool) {
 	}
 	length := utf8.RuneCountInString(host)
 	lower := strings.ToLower(host)
-	if length == len(host) && !strings.Contains(lower, "xn--") {
+	if length == len(host) { // browsers accept an ASCII host even if its Punycode is not valid
 		return lower, true
 	}
 	if length > maxUnicodeHost || slices.Contains(strings.Split(lower, "."), "xn--") { // package idna drops that label
