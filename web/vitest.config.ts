@@ -6,5 +6,5 @@ export default defineConfig({
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   resolve: { conditions: ["klatch-source", "browser"] },
   ssr: { resolve: { conditions: ["klatch-source", "node"] } },
-  test: { include: ["{,client/}test/**/*.test.{ts,tsx}"], environment: "node", setupFiles: ["test/location.ts"], testTimeout: 30_000 },
+  test: { include: ["{,client/}test/**/*.test.{ts,tsx}"], environment: "node", setupFiles: ["test/location.ts", "test/websocket.ts"], testTimeout: 30_000 },
 });

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 
 /** These need the HTTP server and the gzip of Node.js, or replace modules. */
-const needNode = ["upload.test.ts", "transfer.test.ts", "outbox-files.test.ts", "outbox-model.test.ts"];
+const needNode = ["platform-node.test.ts", "upload.test.ts", "transfer.test.ts", "outbox-files.test.ts", "outbox-model.test.ts"];
 
 /** These take seconds, and their code uses no globals. */
 const slow = ["sorted-list.test.ts", "spans.test.ts", "unread.test.ts"];
