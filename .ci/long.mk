@@ -188,4 +188,4 @@ vuln:
 check-hermes: web/node_modules
 	@npm --prefix web/client/native/hermes ci --ignore-scripts --no-audit --no-fund >/dev/null
 	web/node_modules/.bin/tsc -p web/client/native/hermes
-	node web/client/native/hermes/run.mjs
+	node web/client/native/hermes/run.ts

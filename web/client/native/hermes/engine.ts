@@ -48,6 +48,7 @@ Object.assign(globalThis, {
   AggregateError: class extends Error {},
   Event,
   EventTarget,
+  FinalizationRegistry: class { register() {} }, // only while @vitest/spy loads: vitest.ts deletes it
   TextEncoder,
   atob: (text: string) => Buffer.from(text, "base64").toString("latin1"),
   btoa: (text: string) => Buffer.from(text, "latin1").toString("base64"),

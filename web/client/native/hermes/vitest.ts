@@ -7,6 +7,8 @@ import { fn, restoreAllMocks, spyOn } from "@vitest/spy";
 /** Hermes writes a line to standard output. */
 declare function print(...values: unknown[]): void;
 
+Reflect.deleteProperty(globalThis, "FinalizationRegistry"); // React Native has none, so the client must not find one
+
 for (const plugin of [JestExtend, JestChaiExpect, JestAsymmetricMatchers]) chai.use(plugin);
 export const expect = Object.assign((value: unknown, message?: string) => chai.expect(value, message), chai.expect);
 setState({}, expect as unknown as ExpectStatic); // the plugins have added what Chai's types lack
