@@ -7,17 +7,15 @@ import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { minify } from "terser";
-import { build, defaultClientConditions, runnerImport } from "vite";
+import { build, defaultClientConditions } from "vite";
+import { chunkGroups, inlineHelpers, listChunks } from "./chunks.ts";
+import { classicFirstScript } from "./classic.ts";
 import { emojiData } from "./emoji.mjs";
+import { allNotices, nameNotices, noticesFile } from "./licenses.ts";
 import { installable } from "./manifest.mjs";
+import { finishWidget } from "./widget-bundle.ts";
 
 process.chdir(import.meta.dirname);
-
-process.env.NODE_ENV ??= "production"; // or runnerImport would choose development for the build
-const { classicFirstScript } = (await runnerImport(resolve("classic.ts"))).module; // Node.js 20 cannot import TypeScript
-const { chunkGroups, inlineHelpers, listChunks } = (await runnerImport(resolve("chunks.ts"))).module;
-const { finishWidget } = (await runnerImport(resolve("widget-bundle.ts"))).module;
-const { allNotices, nameNotices, noticesFile } = (await runnerImport(resolve("licenses.ts"))).module;
 
 /**
  * Returns a function that gives chunks names that survive edits. Four digits tell chunks of one name apart, and embed.go

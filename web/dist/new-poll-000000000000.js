@@ -1,2 +1,2 @@
-import{t as e}from"./dialog-words-000000000000.js";import{n as t}from"./form-000000000000.js";import{n,t as r}from"./fields-000000000000.js";const{168:i}=self.klatchExports;function a({post:a}){return i(t,{title:e.createPoll,fields:t=>[...n(t),{name:`multiple`,type:`checkbox`,label:e.allowMultiple,hint:e.votesAreVisible}],submit:e.send,then:async e=>{a(r(e).map(t=>e[t].trim()).join(`
-- `),{klatch:{poll:e.multiple===`true`?`multiple`:`single`}})}})}export{a as NewPoll};
+import{t}from"./dialog-words-000000000000.js";import{n}from"./form-000000000000.js";import{n as e,t as r}from"./fields-000000000000.js";const{168:i}=self.klatchExports;function a({post:a}){return i(n,{title:t.createPoll,fields:n=>[...e(n),{name:`multiple`,type:`checkbox`,label:t.allowMultiple,hint:t.votesAreVisible}],submit:t.send,then:async t=>{a(r(t).map(n=>t[n].trim()).join(`
+- `),{klatch:{poll:t.multiple===`true`?`multiple`:`single`}})}})}export{a as NewPoll};

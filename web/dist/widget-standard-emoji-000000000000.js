@@ -1,4 +1,4 @@
-const{n:e}=(()=>{var e=Object.create,t=Object.defineProperty,n=Object.getOwnPropertyDescriptor,r=Object.getOwnPropertyNames,i=Object.getPrototypeOf,a=Object.prototype.hasOwnProperty,o=(e,t)=>()=>(t||(e((t={exports:{}}).exports,t,t.exports),e=null),t.exports),s=(e,n)=>{let r={};for(var i in e)t(r,i,{get:e[i],enumerable:!0});return n||t(r,Symbol.toStringTag,{value:`Module`}),r},c=(e,i,o,s)=>{if(i&&typeof i==`object`||typeof i==`function`)for(var c=r(i),l=0,u=c.length,d;l<u;l++)d=c[l],!a.call(e,d)&&d!==o&&t(e,d,{get:(e=>i[e]).bind(null,d),enumerable:!(s=n(i,d))||s.enumerable});return e},l=(n,r,o)=>(o=n==null?{}:e(i(n)),c(r||!n||!n.__esModule||!a.call(n,`default`)?t(o,`default`,{value:n,enumerable:!0}):o,n));return{n:s,r:l,t:o};})();var t=`😀 grinning
+const{n}=(()=>{var e=Object.create,t=Object.defineProperty,n=Object.getOwnPropertyDescriptor,r=Object.getOwnPropertyNames,i=Object.getPrototypeOf,a=Object.prototype.hasOwnProperty,o=(e,t)=>()=>(t||(e((t={exports:{}}).exports,t,t.exports),e=null),t.exports),s=(e,n)=>{let r=Object.setPrototypeOf({},null);for(var i in e)t(r,i,{get:e[i],enumerable:!0});return n&1||t(r,Symbol.toStringTag,{value:`Module`}),n&2?r:Object.preventExtensions(r)},c=(e,i,o,s)=>{if(i&&typeof i==`object`||typeof i==`function`)for(let c of r(i))!a.call(e,c)&&c!==o&&(s=n(i,c),t(e,c,{get:s&&s.get&&!s.configurable?s.get:()=>i[c],enumerable:!s||s.enumerable}));return e},l=(n,r,o)=>(o=n==null?{}:e(i(n)),c(r||!n||!n.__esModule||!a.call(n,`default`)?t(o,`default`,{value:n,enumerable:!0}):o,n));return{n:s,r:l,t:o};})();var t=n({byGroup:()=>r,byName:()=>i});function e(n){let[t,...e]=n.split(` `),[r,i]=t.split(`,`);return{char:r,light:i,name:e.find(n=>/^[a-z]{2}/.test(n))??e[0],names:e}}var r=`😀 grinning
 😃 smiley
 😄 smile
 😁 grin
@@ -1903,7 +1903,7 @@ const{n:e}=(()=>{var e=Object.create,t=Object.defineProperty,n=Object.getOwnProp
 🇿🇼 flag-zw zimbabwe
 🏴󠁧󠁢󠁥󠁮󠁧󠁿 flag-england england
 🏴󠁧󠁢󠁳󠁣󠁴󠁿 flag-scotland scotland
-🏴󠁧󠁢󠁷󠁬󠁳󠁿 flag-wales wales`,n=e({byGroup:()=>i,byName:()=>a});function r(e){let[t,...n]=e.split(` `),[r,i]=t.split(`,`);return{char:r,light:i,name:n.find(e=>/^[a-z]{2}/.test(e))??n[0],names:n}}var i=t.split(`
+🏴󠁧󠁢󠁷󠁬󠁳󠁿 flag-wales wales`.split(`
 
-`).map(e=>e.split(`
-`).map(r)),a=new Map(i.flat().flatMap(e=>e.names.map(t=>[t,e])));export{a as n,n as r,i as t};
+`).map(n=>n.split(`
+`).map(e)),i=new Map(r.flat().flatMap(n=>n.names.map(t=>[t,n])));export{i as n,t as r,r as t};
