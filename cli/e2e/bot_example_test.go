@@ -16,7 +16,7 @@ func TestBotExample(t *testing.T) {
 	t.Parallel()
 	n := newGroup(t, buildKlatch(t), 1).nodes[0]
 	script := filepath.Join("..", "..", "docs", "examples", "bot", "bot.mjs")
-	bot := exec.CommandContext(t.Context(), node, "--experimental-websocket", script)
+	bot := exec.CommandContext(t.Context(), node, script)
 	bot.Env = append(os.Environ(), "URL=ws://"+n.addr+"/api/v1/ws", "TOKEN="+groupToken(t, "robot", "tea"))
 	bot.Stderr = t.Output()
 	mustSucceed(t, bot.Start())

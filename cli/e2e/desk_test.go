@@ -20,7 +20,7 @@ import (
 func addCrash(t *testing.T, dir string) (marker string) {
 	for file, edit := range map[string][2]string{
 		"desk.ts":  {"  for (const sub of agents.keys())", `  await (await import("node:fs/promises")).rm("crash").then(() => process.exit(7), () => {});` + "\n  for (const sub of agents.keys())"},
-		"start.sh": {"node --import tsx server.ts", "sh -c 'while node --import tsx server.ts; [ $? = 7 ]; do :; done'"},
+		"start.sh": {"node server.ts", "sh -c 'while node server.ts; [ $? = 7 ]; do :; done'"},
 	} {
 		text, err := os.ReadFile(filepath.Join(dir, file))
 		mustSucceed(t, err)

@@ -241,8 +241,9 @@ func appsPage(t *testing.T, shop string) {
 		}
 	}
 	tokens := strings.Fields(runShell(t, dir, `PATH=../node_modules/.bin:$PATH
-		cp ../tsconfig.json .; tsc >&2; vite build >&2; tsx src/tokens.ts`, env...))
-	if html := runShell(t, dir, "../node_modules/.bin/tsx src/server.tsx"); !strings.Contains(html, "<nav></nav><form") {
+		cp ../tsconfig.json .; tsc >&2; vite build >&2; node src/tokens.ts`, env...))
+	runShell(t, dir, "../node_modules/.bin/vite build --ssr src/server.tsx --outDir ssr") // Node.js runs no JSX
+	if html := runShell(t, dir, "node ssr/server.js"); !strings.Contains(html, "<nav></nav><form") {
 		t.Errorf("rendered on a server: %s", html)
 	}
 	plain := strings.ReplaceAll(codeBlocks(t, page, "html")[0], "127.0.0.1:8080", n.addr)

@@ -1,6 +1,5 @@
 // A bot that answers "ping" with "pong", over klatch's WebSocket and without a package:
-//   TOKEN=... node --experimental-websocket bot.mjs
-// Node.js 22 and later need no flag.
+//   TOKEN=... node bot.mjs
 const url = process.env.URL ?? "ws://127.0.0.1:8080/api/v1/ws";
 const socket = new WebSocket(url, "klatch.v1.json");
 const send = (frame) => socket.send(JSON.stringify(frame));

@@ -14,4 +14,4 @@ klatch serve --app-mode on --cors-origins "http://127.0.0.1:$PORT" --ops-addr of
 trap 'kill $! 2>/dev/null || true; wait; rm -rf "$KLATCH_DATA"' EXIT
 until klatch health >/dev/null 2>&1; do kill -0 $! && sleep 0.2 || exit 1; done
 klatch admin user add backend --bot --role admin >/dev/null
-BACKEND_TOKEN=$(klatch admin token add --quiet --backend backend) node --import tsx server.ts
+BACKEND_TOKEN=$(klatch admin token add --quiet --backend backend) node server.ts
