@@ -40,6 +40,8 @@ const provider = new Provider(issuer, {
   conformIdTokenClaims: !inToken,
   findAccount: (_, sub) => (claims.get(sub)?.removed ? undefined : { accountId: sub, claims: () => ({ preferred_username: sub, ...claims.get(sub), sub }) }),
   rotateRefreshToken: true,
+  // Its default dispatcher refuses loopback, where the test's node receives logout tokens.
+  fetch: (url, options) => fetch(url, String(url) === logout ? { ...options, dispatcher: undefined } : options),
   // Everybody consents to everything.
   async loadExistingGrant({ oidc }) {
     const grant = new oidc.provider.Grant({ clientId: oidc.client.clientId, accountId: oidc.session.accountId });
