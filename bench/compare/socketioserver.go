@@ -58,7 +58,7 @@ func (r *running) socketIOPostgres(ctx context.Context) error {
 // node starts a directory's server.mjs.
 func (r *running) node(ctx context.Context, dir string, args ...string) error {
 	if _, err := os.Stat(filepath.Join(dir, "node_modules")); err != nil {
-		return fmt.Errorf("%w: install Node.js 20 or later, then run npm ci in %s (make bench-compare does)", err, dir)
+		return fmt.Errorf("%w: install Node.js 26 or later, then run npm ci in %s (make bench-compare does)", err, dir)
 	}
 	program, err := find("node")
 	if err != nil {
@@ -127,7 +127,7 @@ func notRoot() (*syscall.Credential, error) {
 
 // programs says how to get what is not ours, and where it is besides in $PATH.
 var programs = map[string]struct{ what, elsewhere string }{
-	"node":         {"Node.js 20 or later", ""},
+	"node":         {"Node.js 26 or later", ""},
 	"wrk":          {"the Debian package wrk", ""},
 	"nginx":        {"the Debian package nginx", ""},
 	"redis-server": {"the Debian package redis-server", ""},
