@@ -119,7 +119,7 @@ bin/compare:
 bench-peers: bench-compare
 bench-compare: build bin/compare
 	@missing=()
-	command -v node >/dev/null && command -v npm >/dev/null || { echo "the other servers need Node.js 20 or later, with npm: install it" >&2; exit 1; }
+	command -v node >/dev/null && command -v npm >/dev/null || { echo "the other servers need Node.js 26 or later, with npm: install it" >&2; exit 1; }
 	for tool in redis-server wrk; do command -v "$$tool" >/dev/null || missing+=("$$tool"); done
 	compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null || missing+=(postgresql)
 	log=$$(mktemp)
