@@ -285,7 +285,7 @@ export class Connection {
       this.dial(token);
     };
     // If the app has no new token, the server ends the session in time.
-    this.tokenTimer = setTimeout(() => void tokens.get().then(renew, () => undefined), Math.min(tokens.renewAt - Date.now(), maxTimeout));
+    this.tokenTimer = setTimeout(() => void tokens.get().then(renew, () => undefined), Math.max(0, Math.min(tokens.renewAt - Date.now(), maxTimeout)));
   }
 
   private take(ref = 0): Waiter | undefined {
