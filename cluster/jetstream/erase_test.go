@@ -103,6 +103,7 @@ func TestErase(t *testing.T) {
 	for !s.inBucket() {
 		a.post(c, 5)
 	}
+	//lint:ignore SA1019 S2 is the stored format
 	must(t, s.objects.Put(t.Context(), partsDir+"20200101T000000Z-CRASHED/000000", s2.Encode(nil, []byte(marker))))
 	deleteIt()
 	converge(t, nodes...)

@@ -167,6 +167,7 @@ func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgen
 	}
 	write := func(next func() ([]byte, error), digests *[]string) error {
 		return parts.Write(func() ([]byte, error) { rest(); return next() }, func(part []byte) error {
+			//lint:ignore SA1019 S2 is the stored format, which the last release must also read
 			packed := s2.Encode(nil, part)
 			*digests = append(*digests, digest(packed))
 			return n.cfg.Objects.Put(ctx, m.part(len(m.Parts)+len(m.Indexes)-1), packed)

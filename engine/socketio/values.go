@@ -3,7 +3,6 @@ package socketio
 import (
 	"bytes"
 	jsonv1 "encoding/json"
-	stdjson "encoding/json"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"errors"
@@ -114,7 +113,7 @@ func (e *encoder) free() {
 
 // Args are the arguments of an event, or of the answer to one.
 type Args struct {
-	raw         []stdjson.RawMessage
+	raw         []jsonv1.RawMessage
 	attachments [][]byte
 }
 
@@ -122,7 +121,7 @@ type Args struct {
 func (a *Args) Len() int { return len(a.raw) }
 
 // Raw is the JSON of one, with placeholders where it has attachments.
-func (a *Args) Raw(i int) stdjson.RawMessage { return a.raw[i] }
+func (a *Args) Raw(i int) jsonv1.RawMessage { return a.raw[i] }
 
 // Bind stores the arguments in what the pointers point to, as encoding/json
 // does; attachments go into []byte, and into any as []byte, wherever they are. A
