@@ -149,7 +149,7 @@ func TestBackupBucketPointInTime(t *testing.T) {
 	testenv.Long(t, "restores a node several times")
 	t.Parallel()
 	bucket, status := faultyBucket(t)
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	mustSucceed(t, err)
 	keyVariable := "KLATCH_BACKUP_KEY=# public key: " + key.Recipient().String() + "\r\n" + key.String() + "\r\n"
 	n := backedUpNode(t, bucket, "--files-bucket", bucket)

@@ -103,7 +103,7 @@ func TestRemediesOfOldBackups(t *testing.T) {
 func TestBackupKeyFileAfterAnUpgrade(t *testing.T) {
 	s3test.Setenv(t)
 	bucket, data := s3test.Start(t), t.TempDir()
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	succeed(t, err)
 	environment := values{"KLATCH_BACKUP_KEY_FILE": filepath.Join(t.TempDir(), "key.txt")}
 	t.Setenv("KLATCH_BACKUP_KEY_FILE", environment["KLATCH_BACKUP_KEY_FILE"])

@@ -245,7 +245,7 @@ func TestReloadTLS(t *testing.T) {
 
 // TestRetuned: exactly the settings that say so are taken over by a running node.
 func TestRetuned(t *testing.T) {
-	backupKey, err := age.GenerateX25519Identity()
+	backupKey, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

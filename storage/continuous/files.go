@@ -26,7 +26,7 @@ func (r *Repository) fileID(h engine.FileHash) string {
 	if r.key == nil {
 		return hex.EncodeToString(h[:])
 	}
-	mac := hmac.New(sha256.New, []byte(r.key.String()))
+	mac := hmac.New(sha256.New, []byte(r.key.Text))
 	mac.Write(h[:])
 	return hex.EncodeToString(mac.Sum(nil))
 }

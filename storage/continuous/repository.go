@@ -31,8 +31,8 @@ const (
 // Repository is the backups below one prefix of a bucket.
 type Repository struct {
 	objects  files.Objects
-	key      *age.X25519Identity // nil: no encryption
-	uploaded atomic.Uint64       // bytes
+	key      *Key          // nil: no encryption
+	uploaded atomic.Uint64 // bytes
 }
 
 // Open returns the repository at a URL, without a request. key is an identity of age, or empty.
@@ -47,8 +47,9 @@ func Open(url, key string, configure func(*http.Transport)) (*Repository, error)
 	}
 	r := &Repository{objects: b.Folder("backup")}
 	if key != "" {
-		if r.key, err = age.ParseX25519Identity(key); err != nil {
-			return nil, errors.New("the key is not an identity of age") // err may quote it
+		r.key, err = ParseKey(key)
+		if err != nil {
+			return nil, err
 		}
 	}
 	return r, nil
@@ -85,12 +86,13 @@ func checksum(name string, content []byte) []byte {
 }
 
 func (r *Repository) seal(name string, content []byte) ([]byte, error) {
+	//lint:ignore SA1019 S2 is the stored format, which the last release must also read
 	object := bytes.Join([][]byte{[]byte(plainMagic), checksum(name, content), s2.Encode(nil, content)}, nil)
 	if r.key == nil {
 		return object, nil
 	}
 	var encrypted bytes.Buffer
-	w, err := age.Encrypt(&encrypted, r.key.Recipient())
+	w, err := age.Encrypt(&encrypted, r.key.recipient)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +108,7 @@ func (r *Repository) unseal(name string, object []byte) ([]byte, error) {
 	case r.key != nil && bytes.HasPrefix(object, []byte(plainMagic)):
 		return nil, errPlain
 	case r.key != nil:
-		plain, err := age.Decrypt(bytes.NewReader(object), r.key)
+		plain, err := age.Decrypt(bytes.NewReader(object), r.key.identity)
 		if errors.As(err, new(*age.NoIdentityMatchError)) {
 			return nil, errWrongKey
 		}

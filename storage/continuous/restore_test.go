@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"filippo.io/age"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -288,9 +287,7 @@ func TestForeignNode(t *testing.T) {
 
 func TestEncryption(t *testing.T) {
 	t.Parallel()
-	key, err1 := age.GenerateX25519Identity()
-	other, err2 := age.GenerateX25519Identity()
-	must(t, errors.Join(err1, err2))
+	key, other := newKey(t), newKey(t)
 	n := newSite(t).newChat()
 	n.backup.repo.key = key
 	for range 2 {

@@ -9,8 +9,10 @@ import (
 	"filippo.io/age"
 )
 
-func newKey(t *testing.T) *age.X25519Identity {
-	key, err := age.GenerateX25519Identity()
+func newKey(t *testing.T) *Key {
+	identity, err := age.GenerateHybridIdentity()
+	must(t, err)
+	key, err := ParseKey(identity.String())
 	must(t, err)
 	return key
 }

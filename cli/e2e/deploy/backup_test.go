@@ -36,7 +36,7 @@ func withBackup(t *testing.T, setup, bucket string) (m, restore *manifests) {
 	for _, path := range append(unknownFields(t, m.yaml), unknownFields(t, job)...) {
 		t.Errorf("Kubernetes does not know %s", path)
 	}
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	check(t, err)
 	secret["KLATCH_BACKUP_KEY"] = key.String() // a sandbox runs only one test
 	return m, manifests{t: t, objects: decode(t, job)}.of("Job", "klatch-restore")

@@ -78,6 +78,7 @@ func TestRecord(t *testing.T) {
 		flags = append(flags, "--backup-bucket", bucket, "--backup-every", "1s")
 	}
 	if variation.encrypted {
+		//lint:ignore SA1019 the releases up to v0.7.0 accept no other kind
 		key, err := age.GenerateX25519Identity()
 		check(t, err)
 		s.BackupKey = key.String()

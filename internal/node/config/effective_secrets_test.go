@@ -31,7 +31,7 @@ func TestUnencryptedBackupsHaveOnlyTheNamesOfSecrets(t *testing.T) {
 }
 
 func TestEncryptedBackupKeepsSecrets(t *testing.T) {
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 
 // TestEverySecretFromAFile compares each secret in a file with the same in a variable.
 func TestEverySecretFromAFile(t *testing.T) {
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func TestASecretOverridesItsFile(t *testing.T) {
 
 // v0.6.0 ignored KLATCH_BACKUP_KEY_FILE, so no value of it may refuse the settings.
 func TestBackupKeyFile(t *testing.T) {
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"filippo.io/age"
+	"github.com/klatch-chat/klatch/storage/continuous"
 )
 
 // Backup is the continuous backup.
@@ -74,10 +74,9 @@ func afterBackupKeyFile(c *Config, err error) {
 
 // ParseBackupKey returns the identity in a text, which may be a whole file of age-keygen.
 func ParseBackupKey(text string) (string, error) {
-	if identities, err := age.ParseIdentities(strings.NewReader(strings.TrimSpace(text))); err == nil && len(identities) == 1 {
-		if key, ok := identities[0].(*age.X25519Identity); ok {
-			return key.String(), nil
-		}
+	key, err := continuous.ParseKey(text)
+	if err != nil {
+		return "", err
 	}
-	return "", errors.New("the key must be one secret key of age, which begins with AGE-SECRET-KEY-1: give the content of the file that age-keygen writes, not its name")
+	return key.Text, nil
 }
