@@ -108,7 +108,7 @@ func TestNATSCredentialsFile(t *testing.T) {
 		id string
 	}
 	create := func(kind nkeys.PrefixByte) party {
-		pair, err := nkeys.CreatePair(kind, nkeys.AlgEd25519)
+		pair, err := nkeys.CreatePair(kind)
 		mustSucceed(t, err)
 		id, err := pair.PublicKey()
 		mustSucceed(t, err)
