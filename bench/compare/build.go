@@ -64,8 +64,8 @@ func buildCommit(ctx context.Context, commit, binary, dir string) error {
 	if err != nil {
 		return err
 	}
-	if strings.Contains(module, "\ngo 1.26") { // its go-json-experiment does not compile beside encoding/json/v2
-		build.Env = append(build.Env, "GOEXPERIMENT=nojsonv2")
+	if strings.Contains(module, "\ngo 1.26") { // such a commit does not compile with Go 1.27
+		build.Env = append(build.Env, "GOTOOLCHAIN=go1.26.8")
 	}
 	for _, cmd := range []*exec.Cmd{
 		exec.CommandContext(ctx, "git", "archive", "-o", dir+".tar", commit),

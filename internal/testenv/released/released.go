@@ -50,8 +50,8 @@ func (r Release) Source(t testing.TB) (dir string) {
 func (r Release) Binary(t testing.TB) (path string) {
 	t.Helper()
 	source := r.Source(t)
-	// The releases up to v0.7.0 have a version of go-json-experiment that does not compile beside encoding/json/v2.
-	environ := []string{"GOEXPERIMENT=nojsonv2"}
+	// The releases up to v0.7.0 do not compile with Go 1.27. The go command downloads this toolchain as a module.
+	environ := []string{"GOTOOLCHAIN=go1.26.8"}
 	return r.cached(t, "klatch", func(path string) error {
 		return testenv.BuildWith(environ, path, source, "-buildvcs=false", "./cli/klatch")
 	})
