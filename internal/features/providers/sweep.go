@@ -148,6 +148,9 @@ func (s *sweep) read(from engine.Reader, user engine.ID) (watched, accounts.Prov
 	if g.ProviderLink != link || link.Issuer != s.Issuer {
 		g = grant{}
 	}
+	if g.Token != "" && !suspended && d.Cause == causeNoToken && d.Since == 0 {
+		d = deadline{} // a sweep on another node began to wait for the sign-on that has brought this token
+	}
 	return watched{user: user, suspended: suspended, grant: g, deadline: d}, link, cmp.Or(err1, err2, err3)
 }
 

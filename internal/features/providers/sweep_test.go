@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/lib/oidc"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -98,6 +99,21 @@ func (x *staff) audited(want ...string) {
 	if err != nil || !slices.Equal(got, want) {
 		x.T.Errorf("the audit log has %v (%v), want %v", got, err, want)
 	}
+}
+
+// Another node's sweep can see a new account before its token, and then gives it a week to sign on.
+func TestTokenEndsTheWaitForASignOn(t *testing.T) {
+	x := newStaff(t)
+	eve := x.hire("eve", "t")
+	deadlines := engine.RecordType[map[string]any]{Name: "provider.deadline", Owner: lifecycle.User}
+	_, err := x.Engine.Update(t.Context(), func(u *engine.Update) error {
+		at := u.Now() + engine.Time((7 * 24 * time.Hour).Milliseconds())
+		return deadlines.Set(u, engine.OfUser(eve.User), "", map[string]any{"at": at, "cause": "no_token"})
+	})
+	x.Must(err)
+	x.fails = func(string) error { return providers.ErrRevoked }
+	x.Must(x.after(1))
+	x.expect(true, eve)
 }
 
 func TestLeaverIsSuspendedWhateverTheError(t *testing.T) {
