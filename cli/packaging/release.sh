@@ -3,7 +3,7 @@
 # the TypeScript client, checksums, and notes from the changelog. `make release` runs it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 
 # The previous release comes from the table of releases, because the first ones have no tags.
 previous=$(sed -n 's/^| \(v[0-9.]*\) | [0-9a-f]* |$/\1/p' CHANGELOG.md | tail -n 1)
