@@ -2,7 +2,7 @@
 COST_CHECKS := bench-guard check-growth check-operations check-queries check-history check-store check-restore check-import \
 	check-starts check-connections check-load check-watch check-groups check-push check-webhooks check-lists check-page
 
-.PHONY: bench-costs bench bench-compare bench-peers bin/compare $(COST_CHECKS)
+.PHONY: bench-costs bench bench-compare bin/compare $(COST_CHECKS)
 
 # All of them, or those in CHECKS.
 bench-costs:
@@ -107,16 +107,13 @@ check-page:
 bench:
 	@go test -run '^$$' -bench . -benchmem -timeout 60m ./...
 
-# klatch and other servers under the same loads, alternating. COMPARE holds the
-# arguments, such as COMPARE='--rounds 5 rooms hall'; bin/compare -h lists them.
-# First it installs the other servers where they are missing, and checks that each
-# works. bench-peers and PEERS are its former names.
-COMPARE ?= $(PEERS)
-
 bin/compare:
 	@go -C bench/compare build -o $(CURDIR)/bin/compare .
 
-bench-peers: bench-compare
+# klatch and other servers under the same loads, alternating. COMPARE holds the
+# arguments, such as COMPARE='--rounds 5 rooms hall'; bin/compare -h lists them.
+# First it installs the other servers where they are missing, and checks that each
+# works.
 bench-compare: build bin/compare
 	@missing=()
 	command -v node >/dev/null && command -v npm >/dev/null || { echo "the other servers need Node.js 26 or later, with npm: install it" >&2; exit 1; }
