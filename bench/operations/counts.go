@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -23,22 +24,36 @@ type counter struct {
 	slack  int64
 }
 
-// counters has wider margins where the shape of the LSM tree or the state of a cache has a part.
+const (
+	steadyFactor  = 1.5
+	strictFactor  = 1.1 // replaces steadyFactor in a strict row
+	varyingFactor = 2   // where the shape of the LSM tree or the state of a cache has a part
+)
+
 var counters = []counter{
-	{"seeks", []string{"klatch_storage_seeks_total"}, 1.5, 50},
-	{"steps", []string{"klatch_storage_steps_total"}, 1.5, 50},
-	{"internal", []string{"klatch_storage_internal_steps_total"}, 2, 100},
-	{"blocks", []string{"klatch_storage_block_cache_hits_total", "klatch_storage_block_cache_misses_total"}, 2, 200},
-	{"lookups", []string{"klatch_storage_record_hits_total", "klatch_storage_record_misses_total"}, 1.5, 100},
-	{"written", []string{"klatch_storage_wal_written_bytes_total"}, 1.5, 2 << 10},
-	{"allocs", []string{"Mallocs"}, 1.5, 400},
-	{"allocated", []string{"TotalAlloc"}, 2, 256 << 10},
+	{"seeks", []string{"klatch_storage_seeks_total"}, steadyFactor, 50},
+	{"steps", []string{"klatch_storage_steps_total"}, steadyFactor, 50},
+	{"internal", []string{"klatch_storage_internal_steps_total"}, varyingFactor, 100},
+	{"blocks", []string{"klatch_storage_block_cache_hits_total", "klatch_storage_block_cache_misses_total"}, varyingFactor, 200},
+	{"lookups", []string{"klatch_storage_record_hits_total", "klatch_storage_record_misses_total"}, steadyFactor, 100},
+	{"written", []string{"klatch_storage_wal_written_bytes_total"}, steadyFactor, 2 << 10},
+	{"allocs", []string{"Mallocs"}, steadyFactor, 400},
+	{"allocated", []string{"TotalAlloc"}, varyingFactor, 256 << 10},
 }
 
-// exceeding describes each count that is beyond the margin of the expected one.
-func (c Counts) exceeding(expected Counts) (excess []string) {
+// margin returns by how much a row may exceed an expected count.
+func (k counter) margin(row *block, expected int64) int64 {
+	factor := k.factor
+	if row.strict && factor == steadyFactor {
+		factor = strictFactor
+	}
+	return int64(math.Round((factor-1)*float64(expected))) + k.slack
+}
+
+// exceeding describes each count of a row that is beyond the margin of the expected one.
+func (c Counts) exceeding(row *block, expected Counts) (excess []string) {
 	for _, k := range counters {
-		if c[k.name] > int64(k.factor*float64(expected[k.name]))+k.slack {
+		if c[k.name] > expected[k.name]+k.margin(row, expected[k.name]) {
 			excess = append(excess, fmt.Sprintf("%d %s instead of %d", c[k.name], k.name, expected[k.name]))
 		}
 	}

@@ -54,12 +54,12 @@ func (n *node) checkCounts(ctx context.Context, row *block) (Counts, error) {
 		s.counts.discount(s.elapsed - row.timer)
 		samples = append(samples, s)
 		least := rankedCounts(samples, 0)
-		if len(least.exceeding(expected)) == 0 {
+		if len(least.exceeding(row, expected)) == 0 {
 			return least, nil
 		}
 	}
 	n.failures++
-	excess := rankedCounts(samples, 0).exceeding(expected)
+	excess := rankedCounts(samples, 0).exceeding(row, expected)
 	return nil, fmt.Errorf("each of %d calls took at least %s", len(samples), strings.Join(excess, ", "))
 }
 

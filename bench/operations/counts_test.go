@@ -61,9 +61,10 @@ func updateCountsFile(t *testing.T, old CountTable, report Report) {
 		return
 	}
 	table := report.countTable()
-	for row, counts := range table {
-		if old[row] != nil && isClose(old[row], counts) {
-			table[row] = old[row]
+	for _, row := range report.Rows {
+		before := old[row.key()]
+		if before != nil && row.Counts != nil && isClose(&block{strict: row.Strict}, before, row.Counts) {
+			table[row.key()] = before
 		}
 	}
 	if err := os.WriteFile(countsFile, []byte(table.String()), 0o644); err != nil {
@@ -71,16 +72,24 @@ func updateCountsFile(t *testing.T, old CountTable, report Report) {
 	}
 }
 
-// isClose reports whether two rows differ by at most half of each margin.
-func isClose(a, b Counts) bool {
+// isClose reports whether two measurements of a row differ by at most half of each margin.
+func isClose(row *block, a, b Counts) bool {
 	for _, k := range counters {
 		least := min(a[k.name], b[k.name])
-		margin := int64((k.factor-1)*float64(least)) + k.slack
-		if max(a[k.name], b[k.name])-least > margin/2 {
+		if max(a[k.name], b[k.name])-least > k.margin(row, least)/2 {
 			return false
 		}
 	}
 	return true
+}
+
+func TestStrictRowsAllowATenth(t *testing.T) {
+	expected := Counts{"allocs": 10_000}
+	for allocs, want := range map[int64]int{11_400: 0, 11_401: 1} {
+		if excess := (Counts{"allocs": allocs}).exceeding(&block{strict: true}, expected); len(excess) != want {
+			t.Errorf("%d allocations: got %q, want %d excesses", allocs, excess, want)
+		}
+	}
 }
 
 // The table would pass anything if a counter stood still.

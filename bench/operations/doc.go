@@ -51,13 +51,15 @@
 //	until STEP       is repeated after the call until it succeeds: the end of a job that has pauses
 //	timer DURATION   the time after the call within which a timer starts its job
 //	times N          each call sends the step N times, so that a small cost for each stands out from the slack
+//	strict           its steady counts may grow by only 10 %
 //	restart          a new process serves each call, so the caches are empty
 //	audience FORM    every member has a session over WebSocket or Socket.IO, and watches the room of everybody
 //	offline          the command does not use the node, so there is no bystander
 //	unbounded TEXT   why the response, or the work that was asked for, grows with the store
 //	skip TEXT        why it cannot be timed
 //
-// The rows of Socket.IO, of MCP tools and of the frames of features are derived from these.
+// The rows of Socket.IO, of MCP tools and of the frames of features are derived from these. A line
+// "meetings URL" gives the nodes of its file meeting links in place of LiveKit.
 //
 // {NAME} is a variable. One that is not set is made when a step needs it, anew for each call: by the block
 // "define NAME", or else by variables.go. Such a block keeps {NAME} and {NAME.FIELD} from its before steps, or

@@ -28,6 +28,7 @@ const (
 type node struct {
 	*run
 	store           *store
+	meetingURL      string // or "" for LiveKit
 	server          *bench.Server
 	public, control *http.Client
 	sockets         map[session]*socket
@@ -36,7 +37,7 @@ type node struct {
 	failures        int // rows that exceeded their expected counts
 }
 
-func (r *run) startNode(ctx context.Context, s *store) (*node, error) {
+func (r *run) startNode(ctx context.Context, s *store, meetingURL string) (*node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -48,7 +49,7 @@ func (r *run) startNode(ctx context.Context, s *store) (*node, error) {
 		return nil, err
 	}
 	n := &node{
-		run: r, store: s, generated: s.generated, sockets: map[session]*socket{},
+		run: r, store: s, meetingURL: meetingURL, generated: s.generated, sockets: map[session]*socket{},
 		public: &http.Client{Transport: &http.Transport{DisableCompression: true}}, control: &control.NewClient(data, 0).HTTP,
 	}
 	if err := n.start(ctx, data); err != nil {
@@ -63,7 +64,7 @@ func (n *node) start(ctx context.Context, data string) error {
 	if n.config.Untimed {
 		env = append(env, "GOMAXPROCS=1") // pools and workers follow the number of cores
 	}
-	flags := append(n.services.flags(), "--registration", "open", "--memory", "512MiB")
+	flags := append(n.services.flags(n.meetingURL), "--registration", "open", "--memory", "512MiB")
 	server, err := bench.StartServer(ctx, bench.ServerConfig{Binary: n.config.Binary, Data: data, Args: flags, Env: env, Stderr: n.config.Log})
 	if err != nil {
 		return err

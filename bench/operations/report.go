@@ -32,6 +32,7 @@ type Result struct {
 	Name      string `json:"name"`
 	Unbounded string `json:"unbounded,omitempty"` // the reason
 	Skipped   string `json:"skipped,omitempty"`   // the reason
+	Strict    bool   `json:"strict,omitempty"`    // its counts have narrow margins
 	Error     string `json:"error,omitempty"`
 	*Timing
 	Counts      Counts   `json:"counts,omitempty"` // in the usual store

@@ -150,7 +150,7 @@ func (r *run) runFiles(ctx context.Context, stores []*store, files [][]*block) (
 func (r *run) runFile(ctx context.Context, stores []*store, rows []*block) ([]Result, error) {
 	var nodes []*node
 	for _, s := range stores {
-		n, err := r.startNode(ctx, s)
+		n, err := r.startNode(ctx, s, r.catalog.meetingURLs[rows[0].file])
 		if err != nil {
 			return nil, err
 		}
@@ -159,7 +159,7 @@ func (r *run) runFile(ctx context.Context, stores []*store, rows []*block) ([]Re
 	}
 	var results []Result
 	for _, row := range rows {
-		result := Result{Form: string(row.call.form), Name: row.title(), Unbounded: row.unbounded, Skipped: row.skip}
+		result := Result{Form: string(row.call.form), Name: row.title(), Unbounded: row.unbounded, Strict: row.strict, Skipped: row.skip}
 		var err error
 		switch {
 		case row.skip != "":

@@ -49,6 +49,7 @@ type block struct {
 	before, after, until  []step
 	value                 string // of a definition whose steps do not keep one
 	offline, restart      bool
+	strict                bool // its counts have narrow margins
 	audience              form // over which everybody is connected, or ""
 	times                 int  // how often one call sends the step
 	timer                 time.Duration
@@ -73,10 +74,11 @@ type script struct {
 	setup       block
 	fills, rows []*block
 	definitions map[string]*block
+	meetingURLs map[string]string // by file
 }
 
 func readScript(files fs.FS, commands []string) (*script, error) {
-	s := &script{commands: commands, definitions: map[string]*block{}}
+	s := &script{commands: commands, definitions: map[string]*block{}, meetingURLs: map[string]string{}}
 	names, err := fs.Glob(files, "rows/*.txt")
 	if err != nil {
 		return nil, err
@@ -121,6 +123,9 @@ func (s *script) addBlock(file, line string) (*block, error) {
 	switch keyword {
 	case "setup":
 		return &s.setup, nil
+	case "meetings":
+		s.meetingURLs[file] = text
+		return nil, nil
 	case "define":
 		s.definitions[text] = b
 	case "fill":
@@ -141,6 +146,10 @@ func (s *script) addLine(b *block, line string) error {
 	}
 	if line == "restart" {
 		b.restart = true
+		return nil
+	}
+	if line == "strict" {
+		b.strict = true
 		return nil
 	}
 	if keyword == "audience" {

@@ -48,13 +48,16 @@ func startServices() (*services, error) {
 }
 
 // flags returns the settings with which a node uses the services.
-func (s *services) flags() []string {
-	return []string{
+func (s *services) flags(meetingURL string) []string {
+	flags := []string{
 		"--smtp", "smtp://" + s.mail.listener.Addr().String() + "?from=chat@example.org",
 		"--public-url", s.site, // mails need one for their links
-		"--livekit-url", s.site, "--livekit-secret", fakelivekit.Secret,
 		"--outbound-allow", loopback, "--push-allow", loopback, "--link-previews-allow", loopback,
 	}
+	if meetingURL != "" {
+		return append(flags, "--meeting-url", meetingURL)
+	}
+	return append(flags, "--livekit-url", s.site, "--livekit-secret", fakelivekit.Secret)
 }
 
 func (s *services) close() error { return errors.Join(s.server.Close(), s.mail.close()) }

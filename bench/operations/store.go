@@ -32,7 +32,7 @@ func (r *run) prepareStore(ctx context.Context, factor int) (*store, error) {
 		return nil, err
 	}
 	s := &store{data: data, roster: roster, texts: corpus.New(r.config.Seed), variables: lastingVariables(roster, r.services.site)}
-	n, err := r.startNode(ctx, s)
+	n, err := r.startNode(ctx, s, "")
 	if err != nil {
 		return nil, err
 	}
