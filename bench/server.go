@@ -40,7 +40,7 @@ type ServerConfig struct {
 }
 
 const (
-	startPatience = 30 * time.Second
+	startPatience = 10 * time.Minute // a busy machine is slow, and a process that exits ends the wait
 	stopPatience  = 15 * time.Second
 )
 
