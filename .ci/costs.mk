@@ -33,6 +33,7 @@ check-operations:
 #   - posts during a backup, and while @room notifies 10,000 subscribers
 #   - the heap while a webhook's receiver misses 100,000 or 300,000 events, and a room that it always refuses
 #   - kill -9 halfway through an import, and a restore from the continuous backup, with a million messages
+#   - an export and a check of a million messages, against a bare scan
 #   - a new node with gossip, and one on NATS after 200,000 earlier starts
 STALL := --users 500 --rooms 1 --rate 20 --body 12000 --duration 25s
 check-load:
@@ -46,6 +47,7 @@ check-load:
 	$(TEST) ./cli/e2e -run 'TestWebhook(Memory|WithAFailingRoom)' -webhooks.events 100000 -webhooks.costs -v
 	$(TEST) ./cli/e2e -run TestImportInterrupted -import.posts 1000000 -parallel 1 -v
 	$(TEST) ./storage/continuous -run TestRestoreSpeed -continuous.messages 1000000 -v
+	$(TEST) ./storage -run TestScanRates -storage.scanned 1000000 -v
 	$(TEST) ./bench/growth -growth -v
 	$(TEST) ./cluster/jetstream -run TestManyStarts -jetstream.starts 200000 -parallel 1 -v | grep -v level=
 
