@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // becomeUser gives the nodes that start next a home directory.
@@ -18,7 +19,7 @@ func becomeUser(t *testing.T, home string) {
 }
 
 func TestI9OnlyOneUserJoinsOnLoopback(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		home := t.TempDir()
 		becomeUser(t, home)
 		first := examine(t, t.TempDir(), values{"cluster-addr": unusedAddress(t)}).signUp()

@@ -15,11 +15,12 @@ import (
 	"github.com/klatch-chat/klatch/internal/node/control"
 	"github.com/klatch-chat/klatch/internal/node/listen"
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/storage"
 )
 
 func TestRemedyOfDifferentSettings(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		a := examine(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0", "max-upload": "1MiB"}).signUp()
 		flags := values{"join": a.members.Addr(), "max-upload": "1024KiB", "max-message": "100"}
 		b := examine(t, t.TempDir(), flags)
@@ -81,7 +82,7 @@ func startOlderMember(t *testing.T, data, join string) (stop func()) {
 }
 
 func TestRemedyOfDifferentVersions(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		a, data := examine(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0"}).signUp(), t.TempDir()
 		stop := startOlderMember(t, data, a.members.Addr())
 		a.begins("versions_differ", "runs v0.7.0")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
@@ -33,10 +34,10 @@ func (x *examined) wantRestorable(bucket, text string, want bool) {
 func TestRemedyOfAFailingBackup(t *testing.T) {
 	s3test.Setenv(t)
 	setKey := func(id string) { t.Setenv("AWS_ACCESS_KEY_ID", id) }
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		var revoked atomic.Bool
 		s3 := s3test.Handler()
-		direct := startServer(t, s3).URL + "/chat"
+		direct := rig.Serve(t, s3).URL + "/chat"
 		bucket, down := serveUnlessDown(t, http.StatusServiceUnavailable, func(w http.ResponseWriter, r *http.Request) {
 			if revoked.Load() && strings.Contains(r.Header.Get("Authorization"), "Credential=key/") {
 				w.WriteHeader(http.StatusForbidden)
@@ -91,10 +92,10 @@ func (l *slowLink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func TestRemedyOfALateBackup(t *testing.T) {
 	s3test.Setenv(t)
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		link := &slowLink{next: s3test.Handler()}
-		direct := startServer(t, link.next).URL + "/chat"
-		x := examine(t, t.TempDir(), values{"backup-bucket": startServer(t, link).URL + "/chat"}).signUp()
+		direct := rig.Serve(t, link.next).URL + "/chat"
+		x := examine(t, t.TempDir(), values{"backup-bucket": rig.Serve(t, link).URL + "/chat"}).signUp()
 		x.lacks("backup_late")
 		postLargeFile := func() {
 			content := make([]byte, 1500<<10) // six minutes

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 func wantExpired(t *testing.T, visit error) {
@@ -15,7 +17,7 @@ func wantExpired(t *testing.T, visit error) {
 }
 
 func TestRemedyOfCertificateFiles(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		a, dir := startAuthority(t), t.TempDir()
 		x := examine(t, t.TempDir(), a.writeFiles(dir, 10*time.Minute))
 		x.pass(8 * time.Minute)
@@ -37,7 +39,7 @@ func TestRemedyOfCertificateFiles(t *testing.T) {
 }
 
 func TestRemedyOfACME(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		a := startAuthority(t)
 		c := a.configure(nodeConfig(t, t.TempDir(), nil))
 		a.misrouted.Store(true)

@@ -14,10 +14,11 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 func TestRemedyOfAFullDisk(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), nil).signUp()
 		x.disk.free.Store(1 << 30)
 		x.begins("disk_low", "1024 MiB of")
@@ -51,7 +52,7 @@ func TestRemedyOfAFullDisk(t *testing.T) {
 
 // Here the cause is no problem of its own: a directory that somebody has replaced.
 func TestRemedyOfFailingRequests(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		data := t.TempDir()
 		x := examine(t, data, nil).signUp()
 		files, moved := filepath.Join(data, "files"), filepath.Join(data, "moved")
@@ -116,7 +117,7 @@ func (x *examined) wantFastPosts() {
 }
 
 func TestRemedyOfASlowDisk(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		data := t.TempDir()
 		x := examine(t, data, nil).signUp()
 		for range 20 { // these must not hide the slow ones
@@ -154,7 +155,7 @@ func TestRemedyOfASlowDisk(t *testing.T) {
 }
 
 func TestRemedyOfAHangingDisk(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), nil).signUp()
 		repaired, repair := context.WithCancel(t.Context())
 		defer repair()

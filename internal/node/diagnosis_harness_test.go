@@ -102,7 +102,7 @@ func (x *examined) post() { x.call("POST", "/rooms/tea/messages", object{"body":
 
 func (x *examined) step() {
 	x.now, x.steps = x.now.Add(lookEvery), x.steps+1
-	if simulating {
+	if rig.Simulating() {
 		time.Sleep(lookEvery)
 		x.now = time.Now()
 	}
@@ -162,7 +162,7 @@ func (x *examined) lacks(names ...string) {
 // serveUnlessDown returns a server that refuses all requests while down is set.
 func serveUnlessDown(t *testing.T, status int, h http.HandlerFunc) (url string, down *atomic.Bool) {
 	down = new(atomic.Bool)
-	server := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := rig.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if down.Load() {
 			w.WriteHeader(status)
 		} else {

@@ -4,10 +4,12 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 func TestRemedyOfSilentMentions(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), nil).signUp()
 		hook := x.must("POST", "/admin/incoming-webhooks", object{"room": "tea"})
 		me := x.must("GET", "/me", nil).text("username")

@@ -14,11 +14,12 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // The quota is a figure that the test sets, so no response is really late.
 func TestRemedyOfABusyCPU(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), values{"rate-limit": "off"}).signUp()
 		x.pass(time.Minute)
 		quota := .01 + 2*x.diagnosis.load.coresUsed() // a garbage collection must not reach it
@@ -109,7 +110,7 @@ func TestRemedyOfLargeCaches(t *testing.T) {
 }
 
 func TestRemedyOfFewDescriptors(t *testing.T) {
-	inSimulation(t, func(t *testing.T) { // whose connections need none
+	rig.Simulate(t, func(t *testing.T) { // whose connections need none
 		x := examine(t, t.TempDir(), nil).signUp()
 		var limit syscall.Rlimit
 		succeed(t, syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit))
@@ -161,7 +162,7 @@ func (x *examined) wantHandshakes(count, want int) {
 }
 
 func TestRemedyOfRefusedConnections(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		flags := values{"max-connections": "1", "cluster-addr": "127.0.0.1:0"}
 		x := examine(t, t.TempDir(), flags)
 		x.wantHandshakes(2, http.StatusServiceUnavailable)
@@ -195,7 +196,7 @@ func (x *examined) refusedOf(request func(i int) *http.Request) (refused int) {
 }
 
 func TestRemedyOfAClientOverItsRate(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), nil).signUp()
 		user := x.must("GET", "/me", nil).text("id")
 		post := func(int) *http.Request {
@@ -236,7 +237,7 @@ func grepText(text, words string) string {
 
 // A higher --rate-limit would not help these clients.
 func TestRemedyOfASharedAddress(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), values{"max-address-connections": "1"})
 		visit := func(i int) *http.Request { // from 192.0.2.1
 			r := httptest.NewRequest("GET", "/api/v1/me", nil)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/node/control"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // clusterWire forwards connections to a node's cluster port. Gossip then works over TCP too.
@@ -19,8 +20,8 @@ type clusterWire struct {
 
 func newClusterWire(t *testing.T, to string) *clusterWire {
 	w := &clusterWire{}
-	w.address = acceptAll(t, func(near net.Conn) {
-		far, err := dialOnLoopback(t.Context(), to)
+	w.address = rig.ServeTCP(t, func(near net.Conn) {
+		far, err := rig.Dial(t.Context(), to)
 		if err != nil {
 			return
 		}
@@ -33,7 +34,7 @@ func newClusterWire(t *testing.T, to string) *clusterWire {
 }
 
 func unusedAddress(t *testing.T) string {
-	l := listenOnLoopback(t)
+	l := rig.Listen(t)
 	defer l.Close()
 	return l.Addr().String()
 }
@@ -123,5 +124,5 @@ func (x *examined) durabilityOf(body string) string {
 func (x *examined) acceptsPost(body string) bool { return x.durabilityOf(body) != "" }
 
 func runInSimulation(t *testing.T, name string, test func(*testing.T)) {
-	t.Run(name, func(t *testing.T) { inSimulation(t, test) })
+	t.Run(name, func(t *testing.T) { rig.Simulate(t, test) })
 }

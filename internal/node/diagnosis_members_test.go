@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/storage"
 
 	"github.com/klatch-chat/klatch/internal/node/control"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 func (x *examined) showsText(body string) bool {
@@ -118,7 +119,7 @@ func TestRemediesForNoQuorum(t *testing.T) {
 
 // A node whose --join names only itself is a whole cluster.
 func TestJoinNamesOnlyItself(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		address := unusedAddress(t)
 		x := examine(t, t.TempDir(), values{"cluster-addr": address, "join": address, "erase-every": "1s"}).signUp()
 		if format := x.diagnosis.store.Format(); format != 2 {
@@ -134,7 +135,7 @@ func TestJoinNamesOnlyItself(t *testing.T) {
 
 // A node with data that has never met the nodes of its --join may lack their holds, and may be newer than they are.
 func TestNodeThatHasMetNobody(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		old := enginetest.New(t, t.TempDir(), storage.Options{}).Start(engine.Config{}) // writes format 1
 		old.AddAdmin("ada")
 		_, token, err := accounts.Login(t.Context(), old.Engine, "ada", "password-ada", "")
@@ -191,7 +192,7 @@ func (x *examined) reaches(other *examined, body string) {
 }
 
 func TestRemedyStopsACopy(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		p := openMemberPair(t, nil)
 		clone, flags := p.startCopy(t)
 		p.a = p.a.restart(p.aFlags)
@@ -214,7 +215,7 @@ func TestRemedyStopsACopy(t *testing.T) {
 }
 
 func TestCopyDoesNotBlameTheMembers(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		p := openMemberPair(t, values{"write-concern": "majority"})
 		clone, _ := p.startCopy(t)
 		clone.lacks("member_missing", "no_quorum", "not_ready")
@@ -231,7 +232,7 @@ func TestCopyDoesNotBlameTheMembers(t *testing.T) {
 }
 
 func TestRemedyKeepsACopy(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		p := openMemberPair(t, nil)
 		clone, flags := p.startCopy(t)
 		p.a.reaches(p.b, "from the original")
@@ -290,7 +291,7 @@ func TestRemediesForANodeThatWaits(t *testing.T) {
 }
 
 func TestRemedyForANodeThatCatchesUp(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		p := openMemberPair(t, nil)
 		succeed(t, p.b.stop())
 		for range 60 {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // publishedPost is a message in the published room tea.
@@ -79,7 +81,7 @@ func TestRemedyOfPausedPages(t *testing.T) {
 }
 
 func TestRestoreWithoutPublicationsPausesNothing(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), nil).signUp()
 		x = examineAs(x, x.backUpAndRestore(), nil)
 		x.lacks("pages_paused")

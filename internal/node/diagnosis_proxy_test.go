@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/outbound"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
@@ -35,7 +36,7 @@ type outboundProxy struct {
 func startOutboundProxy(t *testing.T) *outboundProxy {
 	p := &outboundProxy{end: func() {}}
 	p.setOutage(t, nil)
-	p.url = "http://" + acceptAll(t, p.serve)
+	p.url = "http://" + rig.ServeTCP(t, p.serve)
 	return p
 }
 
@@ -61,7 +62,7 @@ func (p *outboundProxy) serve(conn net.Conn) {
 	if err != nil {
 		return
 	}
-	server, err := dialOnLoopback(running, net.JoinHostPort("127.0.0.1", r.URL.Port()))
+	server, err := rig.Dial(running, net.JoinHostPort("127.0.0.1", r.URL.Port()))
 	if err != nil {
 		return
 	}
@@ -82,7 +83,7 @@ func TestRemedyOfTheOutboundProxy(t *testing.T) {
 		"it is silent": func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSimulation(t, func(t *testing.T) { surviveProxyOutage(t, outage) })
+			rig.Simulate(t, func(t *testing.T) { surviveProxyOutage(t, outage) })
 		})
 	}
 }
@@ -93,13 +94,13 @@ func surviveProxyOutage(t *testing.T, outage func(net.Conn)) {
 		"outbound-proxy": proxy.url, "outbound-proxy-resolves": "on",
 		"before-post-url": far(checker.url), "before-post-secret": beforePostSecret, "before-post-failure": "allow",
 		"oidc-issuer": startHabitProvider(t).URL, "oidc-client-id": "klatch", "oidc-client-secret": "secret",
-		"livekit-url": far(startServer(t, new(fakelivekit.Server)).URL), "livekit-secret": fakelivekit.Secret,
-		"backup-bucket": far(startServer(t, s3test.Handler()).URL) + "/chat",
+		"livekit-url": far(rig.Serve(t, new(fakelivekit.Server)).URL), "livekit-secret": fakelivekit.Secret,
+		"backup-bucket": far(rig.Serve(t, s3test.Handler()).URL) + "/chat",
 	})
 	c.OIDC.Issuer = far(c.OIDC.Issuer) // the flag would require TLS
 	x := examineConfigured(t, c).signUp()
 	x.must("POST", "/admin/outgoing-webhooks", object{"url": far(hook.url)})
-	untrusted := startServer(t, http.NotFoundHandler()) // an endpoint needs TLS, so only the way to it can recover
+	untrusted := rig.Serve(t, http.NotFoundHandler()) // an endpoint needs TLS, so only the way to it can recover
 	_, notify := x.subscribe(pushservice.New(strings.Replace(far(untrusted.URL), "http", "https", 1), nil))
 	names := []string{"webhook_failing", "before_post_failing", "provider_failing", "livekit_failing", "backup_failing"}
 	x.lacks(names...)

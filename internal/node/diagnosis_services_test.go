@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/internal/testenv/smtptest"
 )
 
@@ -26,7 +27,7 @@ func (x *examined) endsWithin(name string, d time.Duration) {
 }
 
 func TestRemedyOfMail(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		mail := smtptest.Start(t)
 		flags := values{"smtp": "smtp://127.0.0.1:25?from=chat@example.org", "public-url": "https://" + chatName, "registration": "open"}
 		x := examine(t, t.TempDir(), flags).signUp()
@@ -70,7 +71,7 @@ func TestRemedyOfMail(t *testing.T) {
 }
 
 func TestRemedyOfInactiveInvitation(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		x := examine(t, t.TempDir(), nil).signUp()
 		setRole := func(role string) { x.must("PATCH", "/admin/users/grace", object{"role": role}) }
 		wantJoin := func(name, code string, want int) {
@@ -112,7 +113,7 @@ func TestRemedyOfInactiveInvitation(t *testing.T) {
 
 func startPushService(t *testing.T) *pushservice.Service {
 	var service atomic.Pointer[pushservice.Service]
-	server := startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { service.Load().ServeHTTP(w, r) }))
+	server := rig.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { service.Load().ServeHTTP(w, r) }))
 	service.Store(pushservice.New(server.URL, func(err error) { t.Error(err) }))
 	return service.Load()
 }
@@ -139,7 +140,7 @@ func (x *examined) wantPushes(d *pushservice.Device, want int) {
 }
 
 func TestRemedyOfPush(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		flags := values{"push-allow": "loopback"}
 		x := examine(t, t.TempDir(), flags).signUp()
 		d, notify := x.subscribe(startPushService(t))
@@ -184,7 +185,7 @@ func TestRemedyOfPush(t *testing.T) {
 
 func TestPushFromAPrivateName(t *testing.T) {
 	for _, flags := range []values{{"public-url": "https://chat.local"}, {"push-contact": "admin@office.local"}} {
-		inSimulation(t, func(t *testing.T) {
+		rig.Simulate(t, func(t *testing.T) {
 			flags["push-allow"] = "loopback"
 			flags["registration"] = "open"
 			x := examine(t, t.TempDir(), flags).signUp()
@@ -197,7 +198,7 @@ func TestPushFromAPrivateName(t *testing.T) {
 }
 
 func TestRemedyOfAWebhook(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		h := startReceiver(t)
 		x := examine(t, t.TempDir(), values{"outbound-allow": "loopback"}).signUp()
 		id := x.must("POST", "/admin/outgoing-webhooks", object{"url": h.url}).text("id")
@@ -224,7 +225,7 @@ func TestRemedyOfAWebhook(t *testing.T) {
 }
 
 func TestRemedyOfTheBeforePostWebhook(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		h := startReceiver(t)
 		flags := values{"outbound-allow": "loopback", "before-post-url": h.url, "before-post-secret": beforePostSecret, "before-post-timeout": "4s"}
 		x := examine(t, t.TempDir(), flags).signUp()
@@ -271,7 +272,7 @@ func (x *examined) wantCalls(want int) {
 }
 
 func TestRemedyOfLiveKit(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server, down := serveUnlessDown(t, http.StatusBadGateway, new(fakelivekit.Server).ServeHTTP)
 		flags := values{"livekit-url": server, "livekit-secret": fakelivekit.Secret}
 		x := examine(t, t.TempDir(), flags).signUp()
@@ -317,7 +318,7 @@ func (x *examined) wantSignOn(works bool) {
 }
 
 func TestRemedyOfTheProvider(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		provider := startHabitProvider(t)
 		issuer, down := serveUnlessDown(t, http.StatusBadGateway, func(w http.ResponseWriter, r *http.Request) {
 			if _, secret, _ := r.BasicAuth(); secret == "expired" || r.FormValue("client_secret") == "expired" {
@@ -360,7 +361,7 @@ func TestRemedyOfTheProvider(t *testing.T) {
 }
 
 func TestRemedyOfHeldChanges(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		provider := startHabitProvider(t)
 		x := examine(t, t.TempDir(), values{"oidc-issuer": provider.URL, "oidc-client-id": "klatch", "oidc-client-secret": "secret", "oidc-refresh-every": "30s"}).signUp()
 		var tokens []string
@@ -405,7 +406,7 @@ func TestRemedyOfHeldChanges(t *testing.T) {
 
 // An administrator who gives up a provider removes its settings.
 func TestRemovedProviderHoldsNothing(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		provider := startHabitProvider(t)
 		x := examine(t, t.TempDir(), values{"oidc-issuer": provider.URL, "oidc-client-id": "klatch", "oidc-client-secret": "secret", "oidc-refresh-every": "30s"}).signUp()
 		for _, name := range []string{"eve", "fay"} {

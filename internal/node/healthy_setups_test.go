@@ -16,6 +16,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/internal/testenv/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 	"github.com/klatch-chat/klatch/internal/testenv/smtptest"
 )
@@ -46,7 +47,7 @@ var healthySetups = []struct {
 }
 
 func (s *installation) useReverseProxy() {
-	proxy := startServer(s.t, &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+	proxy := rig.Serve(s.t, &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(&url.URL{Scheme: "http", Host: s.nodes[0].public.Addr().String()})
 		r.SetXForwarded()
 	}})
@@ -80,11 +81,11 @@ func (s *installation) useOwnCertificate() {
 func (s *installation) useFilesBucket() {
 	s.bucket = s3mem.New()
 	succeed(s.t, s.bucket.CreateBucket(s3test.Bucket))
-	s.addNode(values{"files-bucket": startServer(s.t, gofakes3.New(s.bucket).Server()).URL + "/" + s3test.Bucket})
+	s.addNode(values{"files-bucket": rig.Serve(s.t, gofakes3.New(s.bucket).Server()).URL + "/" + s3test.Bucket})
 }
 
 func (s *installation) useACMEAndBucket() {
-	a, bucket := startAuthority(s.t), startServer(s.t, s3test.Handler()).URL+"/chat"
+	a, bucket := startAuthority(s.t), rig.Serve(s.t, s3test.Handler()).URL+"/chat"
 	s.trust(a)
 	c := s.addNode(values{"backup-bucket": bucket})
 	*c = a.configure(*c)
@@ -104,7 +105,7 @@ func (s *installation) useServices() {
 		"public-url": "https://" + chatName, "registration": "open", "smtp": mail.URL, "push-allow": "loopback", "outbound-allow": "loopback",
 		"before-post-url": checker.url, "before-post-secret": beforePostSecret,
 		"oidc-issuer": startHabitProvider(t).URL, "oidc-client-id": "klatch", "oidc-client-secret": "secret", "oidc-refresh-every": "4h",
-		"livekit-url": startServer(t, new(fakelivekit.Server)).URL, "livekit-secret": fakelivekit.Secret,
+		"livekit-url": rig.Serve(t, new(fakelivekit.Server)).URL, "livekit-secret": fakelivekit.Secret,
 	})
 	s.founded = append(s.founded, func() {
 		x := s.nodes[0]

@@ -59,7 +59,7 @@ func TestHealthySetups(t *testing.T) {
 			disk := &faultyDisk{FS: vfs.NewMem()}
 			disk.free.Store(50 << 30)
 			config.Disk = disk
-			inSimulation(t, func(t *testing.T) {
+			rig.Simulate(t, func(t *testing.T) {
 				s := &installation{t: t, logs: &logText{}}
 				defer func() {
 					if t.Failed() {

@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // historyOrigin is never looked up (RFC 6761, 6.4), although messages link to it and links get previews.
@@ -38,7 +39,7 @@ type historySite struct {
 
 func openHistorySite(t *testing.T, nodes int) *historySite {
 	s := &historySite{t: t, seen: sightings{}, receiver: &heldReceiver{}}
-	s.linked = startServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s.linked = rig.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "<title>%s</title>", r.URL.Path)
 	})).URL
 	flags := values{
@@ -63,7 +64,7 @@ func openHistorySite(t *testing.T, nodes int) *historySite {
 
 // startSenders enables Web Push and mail, and adds the webhooks of an administrator and of the operator.
 func (s *historySite) startSenders() {
-	server := startServer(s.t, s.receiver)
+	server := rig.Serve(s.t, s.receiver)
 	s.t.Cleanup(s.receiver.release)
 	s.push = pushservice.New(server.URL, func(err error) { s.t.Error(err) })
 	s.receiver.push = s.push

@@ -25,6 +25,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/node/config"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // habits say how a habitProvider responds to a refresh. The zero value is a provider without faults.
@@ -52,7 +53,7 @@ func startHabitProvider(t *testing.T) *habitProvider {
 		t.Fatal(err)
 	}
 	p := &habitProvider{key: key, serials: map[string]int{}}
-	p.Server = startServer(t, p)
+	p.Server = rig.Serve(t, p)
 	return p
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // raidedTrio is a cluster of three with the moderator mona. Its last node can be cut off.
@@ -124,7 +126,7 @@ func TestPurgeDeletesAtOnceWhereItMay(t *testing.T) {
 }
 
 func TestRevocationsNameUnreachedMembers(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		r := openRaidedTrio(t, "one", "two", "three")
 		r.cut.command("room", "publish", "tea", "--yes")
 		wantNamed := func(on *trioMember, command string, want ...*trioMember) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // trioMember is a node of a cluster of three, with the default write concern.
@@ -72,7 +74,7 @@ func (m *trioMember) count(body string) int {
 }
 
 func TestI1CutOffNodeRefusesAndDiverts(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		all := openTrio(t, func(m *trioMember) {
 			m.wire = newClusterWire(t, m.flags["cluster-addr"])
 			m.flags["cluster-advertise"] = m.wire.address
@@ -114,7 +116,7 @@ func TestI1CutOffNodeRefusesAndDiverts(t *testing.T) {
 }
 
 func TestLoneSurvivor(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		all := openTrio(t, func(*trioMember) {})
 		last := all[0]
 		tokens := map[string]string{}
@@ -166,7 +168,7 @@ func TestLoneSurvivor(t *testing.T) {
 }
 
 func TestRollingRestartRefusesNothing(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		all := openTrio(t, func(*trioMember) {})
 		for i, restarted := range all {
 			writer := all[(i+1)%3]

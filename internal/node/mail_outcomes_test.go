@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/internal/testenv/smtptest"
 )
 
@@ -37,7 +38,7 @@ func (x *examined) wantInvitationMail(state string, revoked bool) {
 }
 
 func TestMailWithTheWrongScheme(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		for url, remedy := range map[string]string{
 			smtptest.StartTLS(t).URL:                             "write smtps:// instead of smtp://",
 			strings.Replace(smtptest.Start(t).URL, ":", "s:", 1): "write smtp:// instead of smtps://",
@@ -52,7 +53,7 @@ func TestMailWithTheWrongScheme(t *testing.T) {
 }
 
 func TestMailServerHangs(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server := smtptest.Start(t)
 		server.Behave(smtptest.Hanging)
 		x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
@@ -74,7 +75,7 @@ func TestMailServerHangs(t *testing.T) {
 
 func TestMailWaitsForTheSendersAccount(t *testing.T) {
 	for cause, behaviour := range map[string]smtptest.Behaviour{"550 5.4.5": smtptest.GmailQuota, "554 5.2.0": smtptest.MicrosoftQuota, "not verified": smtptest.SESUnverified} {
-		inSimulation(t, func(t *testing.T) {
+		rig.Simulate(t, func(t *testing.T) {
 			server := smtptest.Start(t)
 			server.Behave(behaviour)
 			x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
@@ -109,7 +110,7 @@ func TestMailWaitsForTheSendersAccount(t *testing.T) {
 }
 
 func TestLinkIsSentOnce(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server := smtptest.Start(t)
 		x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
 		send := func(total int, flags ...string) {
@@ -151,7 +152,7 @@ func wantOneMailEach(t *testing.T, server *smtptest.Server, people int) {
 }
 
 func TestImportSignsInOnce(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server, args := smtptest.Start(t), importOf(t, 120)
 		server.Behave(smtptest.After(80, "AUTH", smtptest.GmailSignIns))
 		x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
@@ -166,7 +167,7 @@ func TestImportSignsInOnce(t *testing.T) {
 
 func TestImportContinuesItsLinks(t *testing.T) {
 	for _, restart := range []bool{false, true} {
-		inSimulation(t, func(t *testing.T) {
+		rig.Simulate(t, func(t *testing.T) {
 			server, args := smtptest.Start(t), importOf(t, 40)
 			server.Behave(smtptest.After(20, "DATA", smtptest.GmailQuota))
 			x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
@@ -190,7 +191,7 @@ func TestImportContinuesItsLinks(t *testing.T) {
 }
 
 func TestImportPassesWrongAddresses(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server := smtptest.Start(t)
 		server.Behave(smtptest.Responding("RCPT TO:<p00", "550 5.1.1 User unknown"))
 		x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()

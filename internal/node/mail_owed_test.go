@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/internal/testenv/smtptest"
 )
 
@@ -23,7 +24,7 @@ func (x *examined) deferredInvitation(server *smtptest.Server) {
 }
 
 func TestMailOutlastsACorrectionOfTheServer(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		wrong, right := smtptest.Start(t), smtptest.Start(t)
 		x := examine(t, t.TempDir(), mailFlags(wrong.URL)).signUp()
 		x.deferredInvitation(wrong)
@@ -46,7 +47,7 @@ func TestMailOutlastsACorrectionOfTheServer(t *testing.T) {
 }
 
 func TestMailThatTheServerMayHaveIsNotRepeated(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server := smtptest.Start(t)
 		x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
 		x.deferredInvitation(server)
@@ -66,7 +67,7 @@ func TestMailThatTheServerMayHaveIsNotRepeated(t *testing.T) {
 }
 
 func TestRestoreRepeatsNoMail(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server := smtptest.Start(t)
 		x := examine(t, t.TempDir(), mailFlags(server.URL)).signUp()
 		x.deferredInvitation(server)
@@ -117,7 +118,7 @@ func TestAnotherNodeSendsTheMail(t *testing.T) {
 }
 
 func TestPeersReportMailThatTheServerMayHave(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		server := smtptest.Start(t)
 		server.Behave(smtptest.Responding(smtptest.EndOfData, smtptest.Silence))
 		all := openMailingTrio(t, server)

@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 	"github.com/klatch-chat/klatch/internal/testenv/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -196,7 +197,7 @@ func TestRestoreStoresTheBackupsMode(t *testing.T) {
 }
 
 func TestMembersFollowTheStoredMode(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		data := t.TempDir()
 		first, stop := startNode(t, data, withJWTs(values{"cluster-addr": "127.0.0.1:0", "app-mode": "on"}))
 		seesStranger(t, first)
@@ -227,7 +228,7 @@ func TestMembersFollowTheStoredMode(t *testing.T) {
 }
 
 func TestNewMemberNeedsAModeIfItsClusterHasNone(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		first, _ := startNode(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0"})
 		operate(t, first, "POST", "/admin/users", object{"username": "helper", "bot": true}, 201)
 		wantNoMode(t, t.TempDir(), values{"join": first.members.Addr()})

@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/newcomers"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 const (
@@ -100,7 +101,7 @@ func TestRaid(t *testing.T) {
 		"40 addresses": func(raider int) string { return fmt.Sprint("203.0.113.", raider) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSimulation(t, func(t *testing.T) { playRaid(t, addressOf) })
+			rig.Simulate(t, func(t *testing.T) { playRaid(t, addressOf) })
 		})
 	}
 }

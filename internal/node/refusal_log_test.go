@@ -7,10 +7,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 func TestRefusalsOfStrangersAreSummedUp(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		const flood = 300
 		provider := startHabitProvider(t)
 		x := examine(t, t.TempDir(), provider.flags(values{"registration": "open"})).signUp()

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"path/filepath"
 	"testing"
+
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 // backUpAndRestore returns a data directory with a backup of a running node.
@@ -49,7 +51,7 @@ func TestRestoredMemberWaits(t *testing.T) {
 }
 
 func TestWholeClusterFromOneBackup(t *testing.T) {
-	inSimulation(t, func(t *testing.T) {
+	rig.Simulate(t, func(t *testing.T) {
 		p := openMemberPair(t, nil)
 		data := p.b.backUpAndRestore()
 		succeed(t, p.b.stop())

@@ -184,7 +184,7 @@ func TestConnectionLimit(t *testing.T) {
 
 func upgrade(t *testing.T, n *node) (net.Conn, *http.Response) {
 	t.Helper()
-	conn, err := dialOnLoopback(t.Context(), n.public.Addr().String())
+	conn, err := rig.Dial(t.Context(), n.public.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/node/config"
+	"github.com/klatch-chat/klatch/internal/testenv/rig"
 )
 
 const (
@@ -51,7 +52,7 @@ func startAuthority(t *testing.T) *authority {
 	succeed(t, err)
 	a.root, err = x509.ParseCertificate(der)
 	succeed(t, err)
-	a.url = startServer(t, a).URL
+	a.url = rig.Serve(t, a).URL
 	return a
 }
 
@@ -100,7 +101,7 @@ func (a *authority) browserTLS() *tls.Config {
 
 // visit returns why a browser cannot connect to a node.
 func (a *authority) visit(n *node) error {
-	conn, err := dialOnLoopback(a.t.Context(), n.public.Addr().String())
+	conn, err := rig.Dial(a.t.Context(), n.public.Addr().String())
 	if err != nil {
 		return err
 	}

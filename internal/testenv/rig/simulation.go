@@ -1,14 +1,12 @@
-package node
+package rig
 
 import (
 	"context"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os/signal"
 	"runtime"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -21,12 +19,12 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/pipenet"
 )
 
-// simulating is set while inSimulation runs a test.
-var simulating bool
+var simulating atomic.Bool
 
-// inSimulation runs a test on fake time, and with a network in memory. Nodes, commands and startServer work in it
-// as usual. The disk is real, and takes no time.
-func inSimulation(t *testing.T, test func(*testing.T)) {
+// Simulate runs a test on fake time, and with a network in memory. Nodes that the test opens in its own process,
+// their commands, callers and the servers of this file work in it as usual. The disk is real, and takes no time.
+// It replaces the network of the whole process, so the test must not be parallel.
+func Simulate(t *testing.T, test func(*testing.T)) {
 	// Commands handle signals, whose goroutines must not start inside the bubble.
 	_, stop := signal.NotifyContext(t.Context(), syscall.SIGUSR2)
 	stop()
@@ -37,13 +35,14 @@ func inSimulation(t *testing.T, test func(*testing.T)) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(time.Date(2027, time.January, 4, 9, 0, 0, 0, time.UTC)))
-		memory, usual := pipenet.NewNetwork(), http.DefaultTransport
+		memory := pipenet.NewNetwork()
 		restore := network.Simulate(memory)
+		usual := http.DefaultTransport
 		http.DefaultTransport = &http.Transport{DialContext: memory.DialContext, DisableKeepAlives: true}
-		simulating = true
+		simulating.Store(true)
 		t.Cleanup(func() {
 			time.Sleep(10 * time.Minute) // memberlist and HTTP leave goroutines that end with a timeout
-			simulating = false
+			simulating.Store(false)
 			http.DefaultTransport = usual
 			restore()
 		})
@@ -51,29 +50,35 @@ func inSimulation(t *testing.T, test func(*testing.T)) {
 	})
 }
 
-func listenOnLoopback(t *testing.T) net.Listener {
+// Simulating reports whether [Simulate] runs a test.
+func Simulating() bool { return simulating.Load() }
+
+// Listen opens a free port of loopback, also in a simulation.
+func Listen(t testing.TB) net.Listener {
 	t.Helper()
 	l, err := network.Listen(net.ListenConfig{}, "tcp", "127.0.0.1:0")
-	succeed(t, err)
+	check(t, err)
 	return l
 }
 
-func dialOnLoopback(ctx context.Context, address string) (net.Conn, error) {
+// Dial opens a TCP connection, also in a simulation.
+func Dial(ctx context.Context, address string) (net.Conn, error) {
 	return network.Dialer(new(net.Dialer).DialContext)(ctx, "tcp", address)
 }
 
-// startServer is httptest.NewServer, also in a simulation. The server ends with the test.
-func startServer(t *testing.T, h http.Handler) *httptest.Server {
+// Serve is httptest.NewServer, also in a simulation. The server ends with the test.
+func Serve(t testing.TB, h http.Handler) *httptest.Server {
 	t.Helper()
-	server := &httptest.Server{Listener: listenOnLoopback(t), Config: &http.Server{Handler: h}}
+	server := &httptest.Server{Listener: Listen(t), Config: &http.Server{Handler: h}}
 	server.Start()
 	t.Cleanup(server.Close)
 	return server
 }
 
-// acceptAll serves each connection to a new address, until the test ends.
-func acceptAll(t *testing.T, serve func(net.Conn)) (addr string) {
-	l := listenOnLoopback(t)
+// ServeTCP serves each connection to a new address until the test ends, also in a simulation.
+func ServeTCP(t testing.TB, serve func(net.Conn)) (address string) {
+	t.Helper()
+	l := Listen(t)
 	var running sync.WaitGroup
 	t.Cleanup(func() {
 		l.Close()
@@ -94,25 +99,3 @@ func acceptAll(t *testing.T, serve func(net.Conn)) (addr string) {
 	})
 	return l.Addr().String()
 }
-
-// receiver is that of a webhook, and allows every post.
-type receiver struct {
-	url    string
-	down   *atomic.Bool
-	delay  atomic.Int64
-	bodies logText
-}
-
-func startReceiver(t *testing.T) *receiver {
-	h := &receiver{}
-	h.url, h.down = serveUnlessDown(t, http.StatusBadGateway, func(w http.ResponseWriter, r *http.Request) {
-		time.Sleep(time.Duration(h.delay.Load()))
-		_, _ = io.Copy(&h.bodies, r.Body)
-		reply(w, object{"action": "allow"})
-	})
-	return h
-}
-
-func (h *receiver) has(text string) bool { return strings.Contains(h.bodies.String(), text) }
-
-var beforePostSecret = strings.Repeat("c2Vj", 11)
