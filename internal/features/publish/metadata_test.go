@@ -34,7 +34,7 @@ func TestLinksLeadToPublicPages(t *testing.T) {
 		fmt.Sprint(x.Tea, "/", target.ID):                     "",
 		fmt.Sprint(x.AddRoom("third", x.Ann)):                 "",
 	} {
-		x.wait(24 * time.Hour / 8)
+		x.wait(2 * time.Hour) // in all less than the wait of the newcomer, whose message must stay hidden
 		link := siteURL + "/#/room/" + route
 		page := x.pageOf(x.say(x.Ann, link))
 		x.wantText(page, `href="`+link+`"`, want == "")
