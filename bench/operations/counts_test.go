@@ -51,7 +51,7 @@ func TestCounts(t *testing.T) {
 		t.Errorf("%d rows were skipped", skipped)
 	}
 	if t.Failed() {
-		t.Log("If that is intended, run: go test ./bench/operations -run TestCounts -update")
+		t.Log("If that is intended, run: go test ./bench/operations -timeout 30m -run TestCounts -update")
 	}
 }
 

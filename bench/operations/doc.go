@@ -34,7 +34,8 @@
 //	WHO frame TYPE [JSON]                  WebSocket
 //	klatch COMMAND [ARGUMENT...]           serve restarts the node
 //
-// WHO is a variable with a token, or operator or nobody. A NAME is a parameter of the path or the query, or
+// WHO is operator, nobody, or a variable with a token: rows/common.txt names those.
+// A NAME is a parameter of the path or the query, or
 // a header if it begins with a capital. A + is a space. A parameter of the path defaults to the variable of
 // its name. BODY is JSON, @image, @form or @chunk, and defaults to the operation's Example.
 // A step may end with these, in order:
@@ -43,7 +44,7 @@
 //	~ PATTERN            a regular expression that the response must match
 //	-> VARIABLE=FIELD... keeps fields of the response, such as items.0.id; Location is the ID in that header
 //
-// Indented lines add to the row:
+// Lines that begin with a tab add to the row:
 //
 //	case TEXT        how it differs from the other rows of its operation
 //	before STEP      prepares each call
