@@ -34,6 +34,9 @@ func must[T any](v T, err error) T {
 
 // EncodePayload implements engine.Store.
 func (s *Store) EncodePayload(payload any) ([]byte, error) {
+	if p, ok := payload.(*engine.Posted); ok && isPlainPost(p) {
+		return encodePlainPost(p), nil
+	}
 	b, err := encMode.Marshal(payload)
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", payload, err)
@@ -56,7 +59,7 @@ func decodePayload(e *engine.Event) error {
 		e.Payload = nil
 		return nil
 	}
-	if err := decMode.Unmarshal(e.Data, p); err != nil {
+	if err := unmarshal(e.Data, p); err != nil {
 		return &engine.Error{
 			Code:    engine.CodeInvalidField,
 			Message: fmt.Sprintf("the content of event %s/%d (kind %d) cannot be read", e.Origin, e.Seq, e.Kind),
@@ -72,8 +75,16 @@ func decodePayload(e *engine.Event) error {
 // clients cannot cause it.
 var errRecord = errors.New("malformed record")
 
+// unmarshal is decMode.Unmarshal.
+func unmarshal(b []byte, v any) error {
+	if p, ok := v.(*engine.Posted); ok && decodePlainPost(b, p) {
+		return nil
+	}
+	return decMode.Unmarshal(b, v)
+}
+
 func decodeRecord(b []byte, v any) error {
-	if err := decMode.Unmarshal(b, v); err != nil {
+	if err := unmarshal(b, v); err != nil {
 		return fmt.Errorf("%w: %w", errRecord, err)
 	}
 	return nil
