@@ -195,34 +195,43 @@ func (c *cache) get(key []byte) (*entry, bool) {
 	return &noEntry, false
 }
 
-// cached returns the cached answer, or loads and caches it. Its tags are a and b.
+// cached returns the cached answer, or loads and caches it. Its tags are a and b. The value of its entry is a *T.
 func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func() (T, error)) (T, error) {
 	if e, ok := c.find(&answer); ok {
-		if v, ok := e.value.(T); ok {
+		if v, ok := e.value.(*T); ok {
 			c.hits.Add(1)
-			return v, e.err
+			return *v, e.err
 		}
 	}
 	c.misses.Add(1)
-	e := &entry{key: answer, deps: [2]engine.Mark{c.mark(&a), c.mark(&b)}}
+	deps := [2]engine.Mark{c.mark(&a), c.mark(&b)}
 	v, err := load()
-	if err == nil || errors.Is(err, engine.ErrNotFound) {
-		e.value, e.err = v, err
-		switch v := e.value.(type) {
-		case engine.Room:
-			cost += int64(len(v.Topic) + len(v.Data))
-		case engine.RecordSet:
-			cost += int64(128 + len(v.Key) + len(v.Value) + len(v.Sealed))
-		case []engine.Membership:
-			cost += int64(cap(v) * (idSize + 1))
-		case blockSet:
-			cost += int64(len(v) * idSize)
-		}
-		c.set(e, entryCost+cost)
-	} else {
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		c.damage.met(err)
+		return v, err
 	}
+	e := &struct { // one allocation, which a hit reads from neighbouring memory
+		entry
+		loaded T
+	}{entry{key: answer, deps: deps, err: err}, v}
+	e.value = &e.loaded
+	c.set(&e.entry, entryCost+cost+variableCost(e.value))
 	return v, err
+}
+
+// variableCost returns the bytes of the texts and lists of a value, if they can be long.
+func variableCost(value any) int64 {
+	switch v := value.(type) {
+	case *engine.Room:
+		return int64(len(v.Topic) + len(v.Data))
+	case *engine.RecordSet:
+		return int64(128 + len(v.Key) + len(v.Value) + len(v.Sealed))
+	case *[]engine.Membership:
+		return int64(cap(*v) * (idSize + 1))
+	case *blockSet:
+		return int64(len(*v) * idSize)
+	}
+	return 0
 }
 
 // pendingInvalidation announces a batch that readers can see before its tags are invalidated.
@@ -239,11 +248,13 @@ func (t *Tx) announce() (end func()) {
 	for shard, messages := range t.amended {
 		t.s.cache.listChanges(shard, messages)
 	}
-	if !t.movesMembers && !t.movesParticipants {
+	if !t.bypassesCache() {
 		return func() {}
 	}
 	return t.s.cache.setPending(&pendingInvalidation{bypass: t.invalidated})
 }
+
+func (t *Tx) bypassesCache() bool { return t.movesMembers || t.movesParticipants }
 
 func (c *cache) bypasses(deps []engine.Mark) bool {
 	a := c.pending.Load()

@@ -24,8 +24,8 @@ func (s *Store) lacksRecords(owner engine.ID, typ string) bool {
 	}
 	key, tag := engine.About(aboutRecordTypes, owner, engine.ID{}), recordsTag(owner)
 	e, fresh := s.cache.find(&key)
-	if types, ok := e.value.([]string); ok && (fresh || !lacks(types)) { // false is safe, so writes to a type cause no new list
-		return lacks(types)
+	if types, ok := e.value.(*[]string); ok && (fresh || !lacks(*types)) { // false is safe, so writes to a type cause no new list
+		return lacks(*types)
 	}
 	types, err := cached(s.cache, key, tag, tag, 128, func() ([]string, error) { return s.recordTypes(owner) })
 	return err == nil && lacks(types) // the caller's own read reports damage

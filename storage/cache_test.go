@@ -240,7 +240,7 @@ func TestOnlyMarkedRecordTypesRaiseVersions(t *testing.T) {
 	}
 	defer c.close()
 	s, tag := &Store{cache: c}, engine.AboutRecordType(engine.ID{1}, "any.type")
-	tx := &Tx{s: s, invalidated: map[uint32]struct{}{}}
+	tx := &Tx{s: s, txMaps: newTxMaps()}
 	tx.invalidateRecords(engine.ID{1}, "any.type")
 	neighbour := c.mark(&tag)
 	if s.invalidate(tx); !s.Fresh(neighbour) {

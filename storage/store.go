@@ -75,6 +75,8 @@ type Store struct {
 	dropped uint64      // events appended when old versions were dropped last
 	busy    atomic.Bool // a Tx is open, or a snapshot is being installed
 
+	spareMaps txMaps // for the next batch of the committer
+
 	// An erasure writes between two batches of the committer. Whoever has sent to turn owns the fields
 	// above.
 	turn      chan struct{}
@@ -160,7 +162,10 @@ func (s *Store) BeginInReserve(share engine.Reserve) (engine.Tx, error) {
 		return nil, errors.New("a batch is already open")
 	}
 	s.turn <- struct{}{}
-	t := newTx(s, s.heads)
+	if s.spareMaps.overlay == nil {
+		s.spareMaps = newTxMaps()
+	}
+	t := newTxWith(s, s.heads, s.spareMaps)
 	t.reserve = share
 	return t, nil
 }

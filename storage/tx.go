@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -18,31 +19,27 @@ import (
 type Tx struct {
 	reserve engine.Reserve // the share that its commit may use
 
-	s           *Store
-	base        heads // at Begin
-	batch       *pebble.Batch
-	prober      *prober // reads the disk as it was at Begin
-	overlay     map[string][]byte
-	posts       map[engine.ID]*engine.Event // appended posts, whose bytes are only in the batch
-	latePosts   map[engine.ID]bool          // those of them of which something had arrived earlier
-	neighbours  map[engine.ID]idPair        // for each room, the stored posts around the last aside
-	marks       map[engine.Origin]mark
-	ends        map[engine.ID]engine.ID              // the newest post of each room, for roomEnds
-	newest      engine.Stamp                         // the highest of any origin
-	signIns     map[engine.ID]map[engine.ID]struct{} // tokens of each user that the batch has written
-	records     map[engine.ID][]string               // keys of each owner's records that the batch has written
-	invalidated map[uint32]struct{}                  // shards of the cache to make stale
-	typeTags    []engine.Subject                     // see cache.markedType
-	spans       map[uint32]struct{}                  // shards of AboutSpan, which become stale after the others
-	amended     map[uint32][]engine.ID               // for those with AboutAmended tags: see listChanges
-	markers     []cachedMarker                       // that the batch has moved
-	early       int
-	count       uint64
-	format      int
-	expired     engine.Stamp
-	effects     engine.Effects // of the event being appended
-	err         error          // a disk error in the middle of an event: the batch cannot be committed
-	done        bool
+	txMaps
+	s          *Store
+	base       heads // at Begin
+	batch      *pebble.Batch
+	prober     *prober                // reads the disk as it was at Begin
+	absent     []byte                 // the last key that the disk lacked: a post asks twice for its nonce
+	latePosts  map[engine.ID]bool     // the appended posts of which something had arrived earlier
+	neighbours map[engine.ID]idPair   // for each room, the stored posts around the last aside
+	newest     engine.Stamp           // the highest of any origin
+	records    map[engine.ID][]string // keys of each owner's records that the batch has written
+	typeTags   []engine.Subject       // see cache.markedType
+	spans      map[uint32]struct{}    // shards of AboutSpan, which become stale after the others
+	amended    map[uint32][]engine.ID // for those with AboutAmended tags: see listChanges
+	markers    []cachedMarker         // that the batch has moved
+	early      int
+	count      uint64
+	format     int
+	expired    engine.Stamp
+	effects    engine.Effects // of the event being appended
+	err        error          // a disk error in the middle of an event: the batch cannot be committed
+	done       bool
 
 	indexedRooms map[engine.ID]*indexedRoom
 	threads      map[idPair]*threadChange  // by room and root
@@ -61,21 +58,18 @@ type mark struct {
 	stamp engine.Stamp
 }
 
-func newTx(s *Store, base heads) *Tx {
+func newTx(s *Store, base heads) *Tx { return newTxWith(s, base, newTxMaps()) }
+
+func newTxWith(s *Store, base heads, maps txMaps) *Tx {
 	return &Tx{
-		s:           s,
-		base:        base,
-		batch:       s.db.NewBatch(),
-		overlay:     map[string][]byte{},
-		posts:       map[engine.ID]*engine.Event{},
-		marks:       map[engine.Origin]mark{},
-		ends:        map[engine.ID]engine.ID{},
-		newest:      base.newest,
-		signIns:     map[engine.ID]map[engine.ID]struct{}{},
-		invalidated: map[uint32]struct{}{},
-		early:       base.early,
-		format:      base.format,
-		expired:     base.expired,
+		txMaps:  maps,
+		s:       s,
+		base:    base,
+		batch:   s.db.NewBatch(),
+		newest:  base.newest,
+		early:   base.early,
+		format:  base.format,
+		expired: base.expired,
 	}
 }
 
@@ -354,6 +348,7 @@ func (t *Tx) Discard() {
 	}
 	t.done = true
 	t.close()
+	t.s.spareMaps = t.takeMaps()
 	<-t.s.turn
 	t.s.busy.Store(false)
 }
@@ -372,10 +367,20 @@ func (t *Tx) get(key []byte) ([]byte, error) {
 	if ok {
 		return v, nil
 	}
+	if bytes.Equal(key, t.absent) {
+		return nil, nil
+	}
 	if err := t.openProber(); err != nil {
 		return nil, err
 	}
-	return t.prober.get(key)
+	v, err := t.prober.get(key)
+	if err != nil {
+		return nil, err
+	}
+	if v == nil {
+		t.absent = append(t.absent[:0], key...)
+	}
+	return v, nil
 }
 
 func (t *Tx) openProber() error {

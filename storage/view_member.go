@@ -58,17 +58,31 @@ func readRole(g getter, room, user engine.ID) (engine.Role, error) {
 
 // Role implements engine.Reader.
 func (s *Store) Role(room, user engine.ID) (engine.Role, error) {
-	// The user's list of rooms saves an entry and a read for each room that they open.
-	list := engine.About(engine.AboutRoomsOf, user, engine.ID{})
-	if e, ok := s.cache.find(&list); ok {
-		rooms, _ := e.value.([]engine.Membership)
-		if i, found := slices.BinarySearchFunc(rooms, room, func(m engine.Membership, id engine.ID) int { return m.Room.Compare(id) }); found {
+	// A list of the user's rooms saves an entry and a read for each room that they open. Sessions of the
+	// web client load the open rooms, and others all.
+	for _, list := range [...]engine.SubjectKind{engine.AboutRoomsOf, aboutOpenRoomsPage} {
+		if role, found := s.listedRole(list, room, user); found {
 			s.cache.hits.Add(1)
-			return rooms[i].Role, nil
+			return role, nil
 		}
 	}
 	a := engine.About(engine.AboutRole, room, user)
 	return cached(s.cache, a, a, a, 0, func() (engine.Role, error) { return readRole(s, room, user) })
+}
+
+// listedRole returns a user's role from the first page of a list of their rooms, if that is cached and has the room.
+func (s *Store) listedRole(list engine.SubjectKind, room, user engine.ID) (role engine.Role, found bool) {
+	key := engine.About(list, user, engine.ID{})
+	e, valid := s.cache.find(&key)
+	rooms, isList := e.value.(*[]engine.Membership)
+	if !valid || !isList {
+		return engine.RoleNone, false
+	}
+	i, found := slices.BinarySearchFunc(*rooms, room, func(m engine.Membership, id engine.ID) int { return m.Room.Compare(id) })
+	if !found {
+		return engine.RoleNone, false
+	}
+	return (*rooms)[i].Role, true
 }
 
 // Role implements engine.Reader.
