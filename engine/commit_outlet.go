@@ -11,10 +11,10 @@ import (
 type Outlet interface {
 	// Hold lets frames gather. Only one goroutine calls it, and Release after it.
 	Hold()
-	// Release has the frames written. With inline the caller has time to spare:
-	// where they are few it writes them itself, and no other goroutine has to be
-	// woken. It must never wait for a reader.
-	Release(inline bool)
+	// Release has the frames written. Where they are few the caller writes them
+	// itself, and no other goroutine has to be woken. An idle caller writes more. It must
+	// never wait for a reader.
+	Release(idle bool)
 }
 
 // outlets are those of a committer.

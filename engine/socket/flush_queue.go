@@ -6,8 +6,12 @@ import "sync"
 // each busy flusher before another one is woken.
 const shareConns = 64
 
-// inlineConns is for how many connections the caller of Server.Release writes itself.
-const inlineConns = 64
+// The caller of Server.Release writes itself for up to inlineConns connections if it is idle, and otherwise
+// for up to busyInlineConns. So few writes cost less than waking a flusher.
+const (
+	inlineConns     = 64
+	busyInlineConns = 16
+)
 
 // crowdConns is the length of the bulk lane above which its first lap has all flushers.
 const crowdConns = 2048
@@ -102,13 +106,13 @@ func (q *flushQueue) hold() {
 	q.held = true
 }
 
-// release ends hold. If it returns connections the caller must write for them, and has been
-// added to workers.
-func (q *flushQueue) release(inline bool, workers *sync.WaitGroup) *Conn {
+// release ends hold. If no more than most connections wait, it returns them. The caller must then write
+// for them, and has been added to workers.
+func (q *flushQueue) release(most int, workers *sync.WaitGroup) *Conn {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.held = false
-	if inline && q.count > 0 && q.count <= inlineConns && !q.stopped {
+	if q.count > 0 && q.count <= most && !q.stopped {
 		workers.Add(1) // above zero already: each flusher is one
 		return q.takeLocked(inlineConns)
 	}

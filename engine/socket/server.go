@@ -82,9 +82,12 @@ func NewServer(config Config) *Server {
 func (s *Server) Hold() { s.flushQueue.hold() }
 
 // Release implements engine.Outlet.
-func (s *Server) Release(inline bool) {
-	inline = inline || len(s.flushers) == 1 // there is no other processor for the flusher
-	if list := s.flushQueue.release(inline, &s.workers); list != nil {
+func (s *Server) Release(idle bool) {
+	most := busyInlineConns
+	if idle || len(s.flushers) == 1 { // then there is no other processor for the flusher
+		most = inlineConns
+	}
+	if list := s.flushQueue.release(most, &s.workers); list != nil {
 		s.inline.pass(list)
 		s.workers.Done()
 	}
