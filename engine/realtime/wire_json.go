@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/lib/pagesize"
 )
 
 // jsonWire is klatch.v1.json.
@@ -54,13 +55,13 @@ func (b *jsonBuffer) encode(v any) []byte {
 	if a, ok := v.(encodedAck); ok {
 		return a
 	}
-	if r := longReady(v); r != nil {
-		return b.encodeReady(r)
-	}
 	if a, ok := v.(*getAck); ok {
 		return b.encodeGet(a)
 	}
 	b.Reset()
+	if r := longReady(v); r != nil {
+		b.Grow(pagesize.Of(r))
+	}
 	if object, ok := appendCommon(b.AvailableBuffer(), v); ok {
 		b.Write(object)
 		return b.Bytes()

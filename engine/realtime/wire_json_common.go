@@ -218,7 +218,7 @@ func unescape(text []byte) string {
 	return s.String()
 }
 
-// appendCommon appends the JSON of a post's ack or of a plain message, and reports whether v is one.
+// appendCommon appends the JSON of a frequent frame, and reports whether v is one that could be encoded.
 func appendCommon(b []byte, v any) ([]byte, bool) {
 	switch v := v.(type) {
 	case *postAck:
@@ -226,15 +226,36 @@ func appendCommon(b []byte, v any) ([]byte, bool) {
 			return appendPostAck(b, v), true
 		}
 	case *engine.MessageNotice:
-		if v != nil && v.Author == nil && len(v.Data) == 0 {
-			b = jsonout.String(append(b, `{"type":`...), v.Type)
-			brace := len(b)
-			b, err := jsonout.Message(b, &v.Message)
-			b[brace] = ','
+		if v != nil {
+			b, err := jsonout.MessageNotice(b, v)
+			return b, err == nil
+		}
+	case *engine.Ready:
+		if v != nil {
+			b, err := jsonout.Ready(b, v)
+			return b, err == nil
+		}
+	case *activityAck:
+		if v != nil {
+			b, err := appendActivityAck(b, v)
 			return b, err == nil
 		}
 	}
 	return b, false
+}
+
+func appendActivityAck(b []byte, a *activityAck) ([]byte, error) {
+	b = jsonout.String(append(b, `{"type":`...), a.Type)
+	if a.Ref != nil {
+		b = strconv.AppendInt(append(b, `,"ref":`...), *a.Ref, 10)
+	}
+	brace := len(b)
+	b, err := a.Activity.AppendJSON(b)
+	if err != nil {
+		return b, err
+	}
+	b[brace] = ','
+	return b, nil
 }
 
 func appendPostAck(b []byte, a *postAck) []byte {

@@ -115,7 +115,9 @@ func FuzzAppendCommon(f *testing.F) {
 // leaves to encoding/json.
 func TestAppendCommonKnowsEveryField(t *testing.T) {
 	t.Parallel()
-	for _, typ := range []reflect.Type{reflect.TypeFor[postAck](), reflect.TypeFor[engine.MessageNotice]()} {
+	for _, typ := range []reflect.Type{
+		reflect.TypeFor[postAck](), reflect.TypeFor[engine.MessageNotice](), reflect.TypeFor[engine.Ready](), reflect.TypeFor[activityAck](),
+	} {
 		checkEncoding(t, reflect.Zero(reflect.PointerTo(typ)).Interface())
 		checkEncoding(t, reflect.New(typ).Interface())
 		for _, field := range reflect.VisibleFields(typ) {

@@ -15,31 +15,10 @@ const manyRooms = 100
 
 // longReady returns a notice if it is a ready with many rooms, and otherwise nil.
 func longReady(notice any) *engine.Ready {
-	if r, ok := notice.(*engine.Ready); ok && len(r.Rooms) > manyRooms {
+	if r, ok := notice.(*engine.Ready); ok && r != nil && len(r.Rooms) > manyRooms {
 		return r
 	}
 	return nil
-}
-
-// encodeReady encodes one room at a time.
-func (b *jsonBuffer) encodeReady(r *engine.Ready) []byte {
-	const key = `"rooms":[` // in a string its quotes would be escaped
-	bare := *r
-	bare.Rooms = []engine.RoomView{}
-	head, tail, _ := bytes.Cut(bytes.Clone(b.encode(&bare)), []byte(key))
-	b.Reset()
-	b.Grow(pagesize.Of(r))
-	b.Write(head)
-	b.WriteString(key)
-	for i := range r.Rooms {
-		if b.Encoder.Encode(&r.Rooms[i]) != nil {
-			return b.encode(unwritable)
-		}
-		b.Bytes()[b.Len()-1] = ',' // in place of the encoder's newline
-	}
-	b.Truncate(b.Len() - 1)
-	b.Write(tail)
-	return b.Bytes()
 }
 
 func marshalCBOR(notice any) ([]byte, error) {

@@ -1,4 +1,4 @@
-// Package jsonout appends the JSON of the values that make up most of a node's output: messages and users.
+// Package jsonout appends the JSON of the values that make up most of a node's output: messages, rooms and users.
 // The bytes equal those of encoding/json without HTML escaping, which encodes their rare fields.
 //
 // Rejected: encoding/json/v2, which also uses reflection. BenchmarkMessage compares the three.
@@ -47,6 +47,25 @@ func List[T any](b []byte, items []T, item func([]byte, *T) []byte) []byte {
 		b = item(b, &items[i])
 	}
 	return append(b, ']')
+}
+
+// TryList is List for items that can fail.
+func TryList[T any](b []byte, items []T, item func([]byte, *T) ([]byte, error)) ([]byte, error) {
+	if items == nil {
+		return append(b, "null"...), nil
+	}
+	b = append(b, '[')
+	for i := range items {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		var err error
+		b, err = item(b, &items[i])
+		if err != nil {
+			return b, err
+		}
+	}
+	return append(b, ']'), nil
 }
 
 // ID appends the quoted text of ID.MarshalText.
@@ -104,10 +123,24 @@ func String(b []byte, s string) []byte {
 	return append(append(b, s[done:]...), '"')
 }
 
+// OptionalString appends a string or null.
+func OptionalString(b []byte, s *string) []byte {
+	if s == nil {
+		return append(b, "null"...)
+	}
+	return String(b, *s)
+}
+
 // The following functions append a field. Its key includes the comma and the colon.
 
-func number(b []byte, key string, n int) []byte {
+// Number appends a field.
+func Number(b []byte, key string, n int) []byte {
 	return strconv.AppendInt(append(b, key...), int64(n), 10)
+}
+
+// Bool appends a field.
+func Bool(b []byte, key string, value bool) []byte {
+	return strconv.AppendBool(append(b, key...), value)
 }
 
 // Text appends a field unless it is empty.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/details"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/jsonout"
 )
@@ -23,6 +24,10 @@ func fill(rng *rand.Rand, v reflect.Value, text string) {
 	}
 	switch v.Kind() {
 	case reflect.String:
+		if v.Type() == reflect.TypeFor[engine.AppData]() {
+			v.SetString(randomData(rng, text))
+			return
+		}
 		v.SetString(text[rng.IntN(len(text)+1):])
 	case reflect.Bool:
 		v.SetBool(true)
@@ -41,10 +46,12 @@ func fill(rng *rand.Rand, v reflect.Value, text string) {
 		item := reflect.New(v.Type().Elem()).Elem()
 		fill(rng, item, text)
 		v.Set(reflect.MakeMap(v.Type()))
-		v.SetMapIndex(reflect.ValueOf(engine.ID{1}), item)
+		for range 1 + rng.IntN(3) {
+			v.SetMapIndex(reflect.ValueOf(engine.ID{byte(rng.Uint32())}), item)
+		}
 	case reflect.Slice:
 		if v.Type() == reflect.TypeFor[json.RawMessage]() {
-			v.SetBytes([]byte([]string{"", `{"a": ["<b>", 1]}`, "null", text}[rng.IntN(3+rng.IntN(2))]))
+			v.SetBytes([]byte(randomData(rng, text)))
 			return
 		}
 		v.Set(reflect.MakeSlice(v.Type(), rng.IntN(3), 2))
@@ -58,16 +65,33 @@ func fill(rng *rand.Rand, v reflect.Value, text string) {
 	}
 }
 
+// randomData returns an app's data, which is sometimes not JSON.
+func randomData(rng *rand.Rand, text string) string {
+	return []string{"", `{"a": ["<b>", 1]}`, "null", text}[rng.IntN(3+rng.IntN(2))]
+}
+
 type page engine.Page
 
 func (p *page) AppendJSON(b []byte) ([]byte, error) { return jsonout.Page(b, (*engine.Page)(p)) }
+
+type ready engine.Ready
+
+func (r *ready) AppendJSON(b []byte) ([]byte, error) { return jsonout.Ready(b, (*engine.Ready)(r)) }
+
+type notice engine.MessageNotice
+
+func (n *notice) AppendJSON(b []byte) ([]byte, error) {
+	return jsonout.MessageNotice(b, (*engine.MessageNotice)(n))
+}
 
 func FuzzEqualsEncodingJSON(f *testing.F) {
 	f.Add(uint64(1), "a \"b\" \\ / <&> \b\f\n\r\t\x00\x7f é\u2028\u2029\ufffd😀\xff.")
 	f.Fuzz(func(t *testing.T, seed uint64, text string) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		for range 200 {
-			for _, v := range []jsonout.Appender{new(page), new(rooms.MemberList), new(details.PageDetails)} {
+			for _, v := range []jsonout.Appender{
+				new(page), new(ready), new(notice), new(rooms.MemberList), new(rooms.NamesakeList), new(details.PageDetails), new(inbox.Activity),
+			} {
 				fill(rng, reflect.ValueOf(v).Elem(), text)
 				want := bytes.NewBufferString("kept")
 				enc := json.NewEncoder(want)

@@ -1,7 +1,6 @@
 package jsonout
 
 import (
-	"cmp"
 	"strconv"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -37,7 +36,7 @@ func Message(b []byte, m *engine.Message) (_ []byte, err error) {
 	}
 	b = Flag(b, `,"thread_only":`, m.ThreadOnly)
 	if t := m.Thread; t != nil {
-		b = number(b, `,"thread":{"replies":`, t.Replies)
+		b = Number(b, `,"thread":{"replies":`, t.Replies)
 		b = ID(append(b, `,"last":{"id":`...), t.Last.ID)
 		b = Time(append(b, `,"at":`...), t.Last.At)
 		b = append(List(append(b, `},"participants":`...), t.Participants, OptionalID), '}')
@@ -45,26 +44,19 @@ func Message(b []byte, m *engine.Message) (_ []byte, err error) {
 	b = Flag(b, `,"system":`, m.System)
 	b = Text(b, `,"stream":`, string(m.Stream))
 	if b = Text(b, `,"event":`, m.Event); m.MentionCount != 0 {
-		b = number(b, `,"mention_count":`, m.MentionCount)
+		b = Number(b, `,"mention_count":`, m.MentionCount)
 	}
 	b = Text(b, `,"sub":`, m.Subject)
 	return append(b, '}'), err
 }
 
 func reaction(b []byte, r *engine.ReactionCount) []byte {
-	b = number(String(append(b, `{"emoji":`...), r.Emoji), `,"count":`, r.Count)
+	b = Number(String(append(b, `{"emoji":`...), r.Emoji), `,"count":`, r.Count)
 	return append(strconv.AppendBool(append(b, `,"me":`...), r.Me), '}')
 }
 
 // Messages appends an array of messages.
-func Messages(b []byte, list []engine.Message) (_ []byte, err error) {
-	b = List(b, list, func(b []byte, m *engine.Message) []byte {
-		b, failed := Message(b, m)
-		err = cmp.Or(err, failed)
-		return b
-	})
-	return b, err
-}
+func Messages(b []byte, list []engine.Message) ([]byte, error) { return TryList(b, list, Message) }
 
 // Page appends a page of messages.
 func Page(b []byte, p *engine.Page) ([]byte, error) {

@@ -3,6 +3,7 @@
 package details
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -29,17 +30,17 @@ type PageDetails struct {
 
 // AppendJSON implements jsonout.Appender.
 func (d *PageDetails) AppendJSON(b []byte) ([]byte, error) {
-	var errs [3]error
+	var errs [2]error
 	start := len(b)
 	if len(d.Polls) > 0 {
-		b, errs[0] = jsonout.Any(append(b, `,"polls":`...), d.Polls)
+		b = appendPolls(append(b, `,"polls":`...), d.Polls)
 	}
 	if len(d.Previews) > 0 {
-		b, errs[1] = jsonout.Any(append(b, `,"previews":`...), d.Previews)
+		b, errs[0] = jsonout.Any(append(b, `,"previews":`...), d.Previews)
 	}
 	b = jsonout.Flag(b, `,"previews_off":`, d.PreviewsOff)
 	if len(d.Quotes) > 0 {
-		b, errs[2] = jsonout.Messages(append(b, `,"quotes":`...), d.Quotes)
+		b, errs[1] = jsonout.Messages(append(b, `,"quotes":`...), d.Quotes)
 	}
 	if len(d.Users) > 0 {
 		b = jsonout.List(append(b, `,"users":`...), d.Users, jsonout.User)
@@ -52,6 +53,18 @@ func (d *PageDetails) AppendJSON(b []byte) ([]byte, error) {
 	}
 	b[start] = '{'
 	return append(b, '}'), engine.FirstError(errs[:]...)
+}
+
+// appendPolls appends a map that is not empty, in the order of its keys.
+func appendPolls(b []byte, byMessage map[engine.ID]polls.Poll) []byte {
+	separator := byte('{')
+	for _, id := range slices.SortedFunc(maps.Keys(byMessage), engine.ID.Compare) {
+		p := byMessage[id]
+		b = jsonout.ID(append(b, separator), id)
+		b = polls.AppendPoll(append(b, ':'), &p)
+		separator = ','
+	}
+	return append(b, '}')
 }
 
 type collector struct {

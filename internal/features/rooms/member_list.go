@@ -35,14 +35,14 @@ func (l MemberList) AppendJSON(b []byte) ([]byte, error) {
 	} else {
 		b = jsonout.List(b, l.Items, jsonout.Member)
 	}
-	b, err := jsonout.Any(append(b, `,"next":`...), l.Next)
+	b = jsonout.OptionalString(append(b, `,"next":`...), l.Next)
 	if l.People != nil {
 		b = jsonout.List(append(b, `,"people":`...), l.People, profiles.AppendPerson)
 	}
 	if len(l.Left) > 0 {
 		b = jsonout.List(append(b, `,"left":`...), l.Left, jsonout.User)
 	}
-	return append(b, '}'), err
+	return append(b, '}'), nil
 }
 
 func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberList, err error) {

@@ -35,10 +35,7 @@ type NamesakeList struct {
 // AppendJSON implements jsonout.Appender.
 func (l NamesakeList) AppendJSON(b []byte) ([]byte, error) {
 	b = jsonout.List(append(b, `{"items":`...), l.Items, jsonout.User)
-	b, err := jsonout.Any(append(b, `,"next":`...), l.Next)
-	if err != nil {
-		return nil, err
-	}
+	b = jsonout.OptionalString(append(b, `,"next":`...), l.Next)
 	if len(l.Members) > 0 {
 		b = jsonout.List(append(b, `,"members":`...), l.Members, appendID)
 	}
@@ -194,7 +191,7 @@ func lookalikesOf(e *engine.Engine, r engine.Room) (*lookalikes, error) {
 
 func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (_ *lookalikes, size int, _ error) {
 	marks.Add(e, engine.About(engine.AboutRoom, room, engine.ID{}))
-	members, err := e.Store().Members(room, engine.ID{}, engine.PresenceLimit)
+	members, err := e.Store().MemberIDs(room, engine.ID{}, engine.PresenceLimit)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -202,9 +199,9 @@ func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (_ *l
 	*marks = slices.Grow(*marks, len(members))
 	digest := sha256.New()
 	var text []byte
-	for _, m := range members {
-		marks.Add(e, engine.About(engine.AboutUser, m.ID, engine.ID{}))
-		u, err := e.Store().User(m.ID) // again, because the first read preceded its mark
+	for _, id := range members {
+		marks.Add(e, engine.About(engine.AboutUser, id, engine.ID{}))
+		u, err := e.Store().User(id)
 		if errors.Is(err, engine.ErrNotFound) {
 			continue
 		}

@@ -1,0 +1,28 @@
+package polls
+
+import "github.com/klatch-chat/klatch/internal/jsonout"
+
+// AppendJSON implements jsonout.Appender. It never fails.
+func (p Poll) AppendJSON(b []byte) ([]byte, error) { return AppendPoll(b, &p), nil }
+
+// AppendPoll appends the JSON of a poll.
+func AppendPoll(b []byte, p *Poll) []byte {
+	b = jsonout.String(append(b, `{"question":`...), p.Question)
+	b = jsonout.List(append(b, `,"options":`...), p.Options, appendOption)
+	b = jsonout.Bool(b, `,"multiple":`, p.Multiple)
+	b = jsonout.Bool(b, `,"closed":`, p.Closed)
+	b = jsonout.Number(b, `,"voters":`, p.Voters)
+	b = jsonout.String(append(b, `,"version":`...), p.Version)
+	b = jsonout.Flag(b, `,"reworded":`, p.Reworded)
+	b = jsonout.Flag(b, `,"reworded_since_vote":`, p.RewordedSinceVote)
+	return append(b, '}')
+}
+
+func appendOption(b []byte, o *PollOption) []byte {
+	b = jsonout.String(append(b, `{"text":`...), o.Text)
+	b = jsonout.Number(b, `,"votes":`, o.Votes)
+	b = jsonout.Bool(b, `,"me":`, o.Me)
+	b = jsonout.List(append(b, `,"users":`...), o.Users, jsonout.User)
+	b = jsonout.Flag(b, `,"reworded":`, o.Reworded)
+	return append(b, '}')
+}
