@@ -76,7 +76,7 @@
 //
 // While the engine's committer publishes a batch it holds the queue (Server.Hold), so that an
 // ack and the echo before it share a write. Afterwards it serves up to 64 connections itself,
-// unless further writes wait and there are several flushers. If a socket accepts no more data,
+// or 16 if further writes wait and there are several flushers. If a socket accepts no more data,
 // a goroutine waits until it does, and the connection returns to the queue. Where writes can
 // block, the flusher starts a goroutine for them, which ends when nothing waits.
 //
