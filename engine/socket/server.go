@@ -84,7 +84,7 @@ func (s *Server) Hold() { s.flushQueue.hold() }
 // Release implements engine.Outlet.
 func (s *Server) Release(idle bool) {
 	most := busyInlineConns
-	if idle || len(s.flushers) == 1 { // then there is no other processor for the flusher
+	if idle || len(s.flushers) == 1 { // a single flusher has no other processor to run on
 		most = inlineConns
 	}
 	if list := s.flushQueue.release(most, &s.workers); list != nil {
