@@ -56,7 +56,9 @@ func TestDeletedRows(t *testing.T) {
 		for _, id := range ids[10:22] {
 			remove(id)
 		}
-		ada.Until("keep the next row in view", `!%s && %s <= before + 1 && %s`, rowIn(roomLog, "line 21"), top, onScreen(rowIn(roomLog, "line 23")))
+		// The browser rounds the scroll position each time that the place passes to the next row.
+		const rounding = 12 * 0.5
+		ada.Until("keep the next row in view", `!%s && %s <= before + %v && %s`, rowIn(roomLog, "line 21"), top, rounding, onScreen(rowIn(roomLog, "line 23")))
 		ada.goTo(room + "/" + ids[11])
 		ada.toasted("was deleted")
 		ada.Until("be where it was", onScreen(rowIn(roomLog, "line 22")))

@@ -17,6 +17,7 @@ interface Range {
 interface Anchor {
   key: string;
   offset: number; // from the view's upper edge
+  scrollTop: number; // of the view, when the offset was measured
 }
 
 export class VirtualListController {
@@ -103,8 +104,18 @@ export class VirtualListController {
   private settle(): void {
     const at = this.anchor && this.places.get(this.anchor.key);
     if (!this.anchor || at === undefined || at === null || this.rowHeight === 0) return;
-    const off = this.listTop + at * this.rowHeight - this.anchor.offset;
+    const offset = this.anchor.offset - this.scrolledSince(this.anchor);
+    const off = this.listTop + at * this.rowHeight - offset;
     if (Math.abs(off) >= 0.5) this.view!.scrollTop += off;
+  }
+
+  /**
+   * Returns the pixels of a scroll whose event has not arrived yet. They exclude the browser's own move to the end of a
+   * list that has become shorter.
+   */
+  private scrolledSince(anchor: Anchor): number {
+    const { scrollTop, scrollHeight, clientHeight } = this.view!;
+    return scrollTop - Math.min(anchor.scrollTop, scrollHeight - clientHeight);
   }
 
   private showCurrent(): void {
@@ -116,7 +127,7 @@ export class VirtualListController {
     const room = this.view!.clientHeight - this.rowHeight;
     if (top >= 0 && top <= room) return;
     this.view!.scrollTop += top - room / 2;
-    this.view!.dispatchEvent(new Event("scroll")); // now, or another list in this view would return to its anchor
+    this.view!.dispatchEvent(new Event("scroll")); // now, so that the other lists in this view draw their rows too
   }
 
   /** What is in view stands in the document, and what comes next is loaded. */
@@ -135,8 +146,9 @@ export class VirtualListController {
 
   /** Who is at the top of all, or above the list, sees what comes. */
   private note(first: number, listTop: number, height: number): void {
-    const key = first >= 0 && this.view!.scrollTop > 0 ? this.keys[first] : undefined;
-    this.anchor = key === undefined ? null : { key, offset: listTop + first * height };
+    const { scrollTop } = this.view!;
+    const key = first >= 0 && scrollTop > 0 ? this.keys[first] : undefined;
+    this.anchor = key === undefined ? null : { key, offset: listTop + first * height, scrollTop };
   }
 
   private cover(first: number, last: number): void {
