@@ -3,7 +3,7 @@ package bench
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
+	"encoding/hex"
 	"math/rand/v2"
 	"net/http"
 	"strconv"
@@ -99,14 +99,20 @@ func (*klatchJSON) Opened(c *Client) {
 // Post implements Protocol. In a Fanout its ref is its intended time, which a refusal returns.
 func (*klatchJSON) Post(c *Client, body []byte) bool {
 	p := append(make([]byte, 0, 512), `{"type":"post"`...)
-	switch c.fleet.cfg.Kind {
-	case Fanout:
+	if c.fleet.cfg.Kind == Fanout {
 		p = strconv.AppendInt(append(p, `,"ref":`...), c.intended, 10)
-	case Readers: // passive listeners are compared with pages, whose messages have nonces
-		p = fmt.Appendf(p, `,"nonce":"%026d"`, rand.Int64())
 	}
+	p = append(appendNonce(append(p, `,"nonce":"`...)), '"')
 	p = append(append(append(p, `,"room":"`...), roomID(c)...), `","body":"`...)
 	return c.Send(false, append(append(p, body...), `"}`...))
+}
+
+// appendNonce appends a nonce like those of the web client.
+func appendNonce(p []byte) []byte {
+	var random [16]byte
+	binary.LittleEndian.PutUint64(random[:8], rand.Uint64())
+	binary.LittleEndian.PutUint64(random[8:], rand.Uint64())
+	return hex.AppendEncode(p, random[:])
 }
 
 // Page implements Paging.
@@ -216,10 +222,11 @@ func (*klatchCBOR) Opened(c *Client) {
 // Post implements Protocol.
 func (*klatchCBOR) Post(c *Client, body []byte) bool {
 	return c.sendCBOR(struct {
-		Type string `cbor:"type"`
-		Room string `cbor:"room"`
-		Body string `cbor:"body"`
-	}{"post", roomID(c), string(body)})
+		Type  string `cbor:"type"`
+		Nonce string `cbor:"nonce"`
+		Room  string `cbor:"room"`
+		Body  string `cbor:"body"`
+	}{"post", string(appendNonce(nil)), roomID(c), string(body)})
 }
 
 func (c *Client) sendCBOR(v any) bool {

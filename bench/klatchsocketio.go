@@ -85,7 +85,8 @@ func lastText(array []byte) []byte {
 
 // Post implements Protocol. A client's acknowledgements have its posts' numbers.
 func (*klatchSocketIO) Post(c *Client, body []byte) bool {
-	p := strconv.AppendUint(append(make([]byte, 0, 80+len(body)), "42"...), uint64(c.number), 10)
-	p = append(append(p, `["post",{"room":"`...), roomID(c)...)
+	p := strconv.AppendUint(append(make([]byte, 0, 128+len(body)), "42"...), uint64(c.number), 10)
+	p = appendNonce(append(p, `["post",{"nonce":"`...))
+	p = append(append(p, `","room":"`...), roomID(c)...)
 	return c.Send(false, append(append(append(p, `","body":"`...), body...), `"}]`...))
 }

@@ -142,7 +142,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.Usage = func() {
 		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot RESULTS.json ...\n"+
 			"       compare company-nats [flags of klatch bench company]\n\nscenarios: %s\n"+
-			"  pairs@5000 is 5,000 posts a second, rooms@45000 and hall@45000 are 45,000 deliveries a second,\n"+
+			"  pairs@5000 is 5,000 posts a second, rooms@45000, hall@45000 and crowd@45000 are 45,000 deliveries a second,\n"+
 			"  and pages@5000 is 5,000 requests a second; pairs-max@5000 begins its search there\nservers:\n", namesOf(scenarios(options{})))
 		for _, c := range contenders {
 			fmt.Fprintf(messages, "  %-17s  %s\n", c.name, c.about)

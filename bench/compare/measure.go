@@ -20,14 +20,18 @@ type scenario struct {
 	config bench.Config
 }
 
-// scenarios are the bench's fanouts, the search for the highest rate of each, and its pages.
+// scenarios are the bench's fanouts, the search for the highest rate of each, a room of 10,000, and its pages.
 func scenarios(o options) (all []scenario) {
 	for _, name := range []string{"pairs", "rooms", "hall"} {
 		fixed := bench.Scenarios[name]
 		fixed.Senders = o.senders
 		all = append(all, scenario{name, fixed}, scenario{name + "-max", fixed.ToFindMax()})
 	}
-	all = append(all, scenario{"pages", bench.Scenarios["pages"]})
+	crowd := bench.Scenarios["hall"]
+	crowd.Users = 10_000
+	crowd.Rate = 1
+	crowd.Senders = o.senders
+	all = append(all, scenario{"crowd", crowd}, scenario{"pages", bench.Scenarios["pages"]})
 	for i := range all {
 		all[i].config.Duration = cmp.Or(o.duration, all[i].config.Duration)
 	}

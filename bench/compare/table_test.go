@@ -70,7 +70,7 @@ func TestUsage(t *testing.T) {
 		"--servers baseline":              "the server baseline needs --baseline with a binary or a commit",
 		"--servers floor rooms@4k":        "rooms@4k: the rate must be a number above 0",
 		"--rounds 0":                      "--rounds must be at least 1",
-		"--servers floor nothing":         "there is no scenario \"nothing\"; the scenarios are pairs, pairs-max, rooms, rooms-max, hall, hall-max, pages",
+		"--servers floor nothing":         "there is no scenario \"nothing\"; the scenarios are pairs, pairs-max, rooms, rooms-max, hall, hall-max, crowd, pages",
 		"--servers floor --flag nonsense": "flag provided but not defined",
 	} {
 		var out, progress strings.Builder
