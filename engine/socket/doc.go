@@ -83,7 +83,8 @@
 // TLS: crypto/tls does all cryptography, on a net.Conn of ours (type transport) that never
 // blocks. A flusher encrypts a batch into its own buffer and writes that. Only what the
 // socket does not accept stays with the connection. A read of an empty socket returns a
-// temporary error through crypto/tls, and the connection is parked.
+// temporary error through crypto/tls, and the connection is parked. PaceHandshakes bounds
+// how many handshakes compute at once.
 //
 // gws writes nothing to the descriptor. Its pings go through events, which answers them.
 // The close frame that it writes of its own accord ends in stream.Write, which records the

@@ -33,6 +33,8 @@ type transport struct {
 	net.Conn
 	c *Conn // set by adopt
 
+	computed func() // see PaceHandshakes; owned by the goroutine of the handshake
+
 	sealed int // bytes of the outbox that are encrypted and not completely written; owned by its writer
 
 	mu       sync.Mutex // never held while waiting
@@ -75,6 +77,7 @@ func (t *transport) Read(p []byte) (int, error) {
 
 func (t *transport) Write(p []byte) (int, error) {
 	if t.c == nil {
+		t.endHandshakeTurn()
 		return t.Conn.Write(p)
 	}
 	t.mu.Lock()

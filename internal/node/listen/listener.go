@@ -75,6 +75,8 @@ func (l *Listener) Queue(server *http.Server, bounds Bounds, log *slog.Logger) {
 	l.net = limitUnsent(l.net)
 	if server.TLSConfig != nil {
 		l.net = socket.UnderTLS(l.net) // below the queue, which recognises a connection by what is below TLS
+		server.TLSConfig = server.TLSConfig.Clone()
+		server.TLSConfig.GetConfigForClient = socket.PaceHandshakes(newHandshakeGate())
 	}
 	l.queue = newQueue(l.net, bounds, server.TLSConfig != nil, log)
 	l.net, server.ConnState = l.queue, l.queue.connState

@@ -67,6 +67,12 @@ func BoundsFor(connections int, hijacked func() int) Bounds {
 	}
 }
 
+// newHandshakeGate lets the TLS handshakes use about half of the processors. One takes about a millisecond, unless
+// it waits for a certificate.
+func newHandshakeGate() *socket.Gate {
+	return socket.NewGate(background.Processors()/2, 2*time.Millisecond)
+}
+
 // acceptPause is the time between two attempts while the kernel lacks descriptors or memory.
 const acceptPause = 100 * time.Millisecond
 
