@@ -49,15 +49,23 @@ func AboutKeyOf(o Origin) (s Subject) {
 }
 
 // AboutUserName returns the subject for the user who has a displayed name.
-func AboutUserName(name string) Subject { return aboutName(aboutUserName, name) }
+func AboutUserName(name string) Subject { return AboutText(aboutUserName, name) }
 
 // AboutRoomName returns the subject for the room that has a displayed name.
-func AboutRoomName(name string) Subject { return aboutName(aboutRoomName, name) }
+func AboutRoomName(name string) Subject { return AboutText(aboutRoomName, name) }
 
-func aboutName(kind SubjectKind, name string) (s Subject) {
-	sum := sha256.Sum256([]byte(name))
+// AboutText returns the subject of a kind that a text names. A short text stands in it with its length, and a
+// longer one as its hash.
+func AboutText(kind SubjectKind, text string) (s Subject) {
 	s[0] = byte(kind)
-	copy(s[1:], sum[:])
+	if len(text) < len(s)-1 {
+		s[1] = byte(len(text))
+		copy(s[2:], text)
+		return s
+	}
+	sum := sha256.Sum256([]byte(text))
+	s[1] = 0xFF // no length
+	copy(s[2:], sum[:])
 	return s
 }
 
@@ -89,7 +97,7 @@ type Marks []Mark
 func (m *Marks) Add(e *Engine, about Subject) { *m = append(*m, e.store.Mark(about)) }
 
 // AboutServerRecords returns the subject for the server's records of one type.
-func AboutServerRecords(typ string) Subject { return aboutName(aboutServerRecords, typ) }
+func AboutServerRecords(typ string) Subject { return AboutText(aboutServerRecords, typ) }
 
 // Subject returns the subject for the server's records of this type.
 func (t RecordType[T]) Subject() Subject { return AboutServerRecords(t.Name) }

@@ -93,27 +93,50 @@ func allowRole(a action, r Room, role Role, rank Rank) error {
 
 // Enter loads a room in which a user wants to do something, or returns why they may not. The role is ActingRole.
 func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
-	r, err := e.store.Room(room)
+	v, err := e.visit(who, room)
 	if err != nil {
 		return Room{}, RoleNone, err
+	}
+	return v.enter(a)
+}
+
+// visit is a caller in a room, before any rule is applied.
+type visit struct {
+	engine *Engine
+	who    *Identity
+	room   Room
+	stored Role
+	acting Role
+}
+
+func (e *Engine) visit(who *Identity, room ID) (visit, error) {
+	r, err := e.store.Room(room)
+	if err != nil {
+		return visit{}, err
 	}
 	stored, err := e.store.Role(room, who.User)
 	if err != nil {
-		return Room{}, RoleNone, err
+		return visit{}, err
 	}
-	role, err := actingRole(e.store, r, who.User, stored)
+	acting, err := actingRole(e.store, r, who.User, stored)
 	if err != nil {
-		return Room{}, RoleNone, err
+		return visit{}, err
 	}
-	if a == ActJoin && role != stored { // reopening a pair needs the same right as closing it
+	return visit{e, who, r, stored, acting}, nil
+}
+
+// enter applies all rules to an action.
+func (v *visit) enter(a action) (Room, Role, error) {
+	e, who, r, role := v.engine, v.who, v.room, v.acting
+	if a == ActJoin && role != v.stored { // reopening a pair needs the same right as closing it
 		a = ActLeave
 	}
 	switch {
 	case who.scope == nil:
-	case !who.scope.covers(room):
+	case !who.scope.covers(r.ID):
 		return Room{}, RoleNone, ErrNotFound
 	case a == ActRead && role == RoleNone && r.Private && who.reads != nil:
-		return r, role, who.reads(room)
+		return r, role, who.reads(r.ID)
 	case a != ActRead && who.scope.ReadOnly:
 		return Room{}, RoleNone, ErrReadOnly
 	}
@@ -140,7 +163,8 @@ func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
 			return r, role, err
 		}
 	}
-	if err = allow(a, r, role, rank); err == nil {
+	err := allow(a, r, role, rank)
+	if err == nil {
 		err = e.allowByRules(who, a, r, role)
 	}
 	return r, role, err
@@ -177,11 +201,31 @@ func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
 		}
 		return r, err
 	}
-	r, _, err := e.Enter(who, room, action(right))
+	v, err := e.visit(who, room)
+	if err != nil {
+		return Room{}, err
+	}
+	return v.authorize(right)
+}
+
+func (v *visit) authorize(right Right) (Room, error) {
+	r, _, err := v.enter(action(right))
 	if err == nil && (right == RightPost || right == Right(ActEditOwn) || right == Right(ActReact)) {
-		err = e.acceptsPost(who.User, r)
+		err = v.engine.acceptsPost(v.who.User, r)
 	}
 	return r, err
+}
+
+// Authorizer returns Authorize for many rights in one room. It reads the room and the caller's role once.
+func (e *Engine) Authorizer(who *Identity, room ID) (func(Right) (Room, error), error) {
+	if who.Operator {
+		return func(right Right) (Room, error) { return e.Authorize(who, room, right) }, nil
+	}
+	v, err := e.visit(who, room)
+	if err != nil {
+		return nil, err
+	}
+	return v.authorize, nil
 }
 
 // RightName names a right for clients.

@@ -41,8 +41,18 @@ const (
 
 var errPosition = errors.New("malformed position")
 
+// findMark is slices.BinarySearchFunc without the calls, because a resume asks for each event that it passes.
 func findMark(marks []mark, o Origin) (int, bool) {
-	return slices.BinarySearchFunc(marks, o, func(m mark, o Origin) int { return cmp.Compare(m.origin, o) })
+	low, high := 0, len(marks)
+	for low < high {
+		middle := (low + high) / 2
+		if marks[middle].origin < o {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low, low < len(marks) && marks[low].origin == o
 }
 
 // PositionOf returns the position with these sequence numbers. With would copy it for each origin.

@@ -17,11 +17,10 @@ func (p *presence) resized(room ID) {
 
 // compareSizes is called when a session has gone live. It missed the notices between the
 // reading of its Ready and now, so the rooms whose size has changed since are sent again.
-func (p *presence) compareSizes(rooms []RoomView) {
-	for i := range rooms {
-		r := &rooms[i]
-		if now, err := p.engine.store.Room(r.ID); err == nil && now.Members != r.Members && now.Members > PresenceLimit {
-			p.resized(r.ID)
+func (p *presence) compareSizes(rooms []roomSize) {
+	for _, r := range rooms {
+		if now, err := p.engine.store.Room(r.room); err == nil && now.Members != r.members && now.Members > PresenceLimit {
+			p.resized(r.room)
 		}
 	}
 }

@@ -21,13 +21,13 @@ type selectiveConn interface {
 	ArchivedRooms() []ID
 }
 
+// usualRooms is more than most users are in.
+const usualRooms = 32
+
 // eachPageOfSelected is eachPageOfRooms for a session that starts at from, and wants only some archived rooms.
 func (e *Engine) eachPageOfSelected(ctx context.Context, s *Session, named []ID, from Position, waits func(), f func([]RoomView, bool) error) error {
 	user := s.identity.User
-	list, err := e.membershipsIn(named, user)
-	if err != nil {
-		return err
-	}
+	list := make([]Membership, 0, usualRooms)
 	add := func(m Membership) error {
 		if list = append(list, m); len(list) >= RoomsPage {
 			waits()
@@ -38,6 +38,11 @@ func (e *Engine) eachPageOfSelected(ctx context.Context, s *Session, named []ID,
 	if err := FirstError(e.EachOpenRoomOf(ctx, user, add), e.eachArchivedSince(ctx, s, from, add)); err != nil {
 		return err
 	}
+	wanted, err := e.membershipsIn(named, user) // last, so that it finds an open room's role in the cached list
+	if err != nil {
+		return err
+	}
+	list = append(list, wanted...)
 	slices.SortFunc(list, func(a, b Membership) int { return a.Room.Compare(b.Room) })
 	list = slices.CompactFunc(list, func(a, b Membership) bool { return a.Room == b.Room })
 	for at := 0; err == nil && at < len(list); at += RoomsPage {

@@ -52,6 +52,8 @@ func measureRooms(ctx context.Context, eachPage func(func([]RoomView, bool) erro
 	err = eachPage(func(rooms []RoomView, more bool) (err error) {
 		if size += pagesize.Of(rooms); size > pagesize.Max {
 			all = nil
+		} else if len(all) == 0 && len(rooms) > 0 {
+			all = rooms
 		} else {
 			all = append(all, rooms...)
 		}
@@ -79,12 +81,18 @@ func (e *Engine) eachPageOfRooms(ctx context.Context, who *Identity, f func(room
 	return err
 }
 
+// roomSize is the number of members that a Ready has given for a room.
+type roomSize struct {
+	room    ID
+	members int
+}
+
 // sizesOf returns the rooms of a Ready without their text, which must not stay in memory while a slow
 // client catches up.
-func sizesOf(rooms []RoomView) []RoomView {
-	sizes := make([]RoomView, len(rooms))
+func sizesOf(rooms []RoomView) []roomSize {
+	sizes := make([]roomSize, len(rooms))
 	for i := range rooms {
-		sizes[i].ID, sizes[i].Members = rooms[i].ID, rooms[i].Members
+		sizes[i] = roomSize{rooms[i].ID, rooms[i].Members}
 	}
 	return sizes
 }

@@ -112,7 +112,7 @@ type Store interface {
 	RoomState(ID) (RoomState, error)
 	// RoomsSetBy calls fn for each room whose present name, title, topic or avatar a user has set.
 	RoomsSetBy(ctx context.Context, user ID, fn func(room ID, name, title, topic, avatar bool)) error
-	// DirectRoomsOpenedBy lists the direct rooms that a user has created. It reads all rooms.
+	// DirectRoomsOpenedBy lists the direct rooms that a user has created, without those that a backend has made for others.
 	DirectRoomsOpenedBy(ctx context.Context, user ID) ([]ID, error)
 	// RoomsOf lists the rooms of a user in order of ID, after a room (zero: from the start).
 	RoomsOf(user, after ID, limit int) ([]Membership, error)

@@ -3,6 +3,7 @@ package realtime
 import (
 	"cmp"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -47,6 +48,9 @@ func newWebSocket(h *Handler, r *http.Request, release func()) *webSocket {
 	return c
 }
 
+// spareFrames has the frames of posts, which nothing keeps after handle. Other frames may run beside the reader.
+var spareFrames = sync.Pool{New: func() any { return new(frame) }}
+
 // Message implements socket.Handler.
 func (c *webSocket) Message(conn *socket.Conn, binary bool, data []byte) {
 	if c.link == nil {
@@ -58,13 +62,18 @@ func (c *webSocket) Message(conn *socket.Conn, binary bool, data []byte) {
 		c.violate(nil, "the subprotocol sends text for JSON and binary for CBOR")
 		return
 	}
-	f := &frame{}
+	f := spareFrames.Get().(*frame)
 	err := c.format.decode(data, f)
 	switch {
 	case !c.begun:
 		c.begin(f, err)
 	case c.admitted() && !c.expired(conn, c.who):
+		isPost := f.Type == typePost
 		c.handle(f, err)
+		if isPost {
+			*f = frame{}
+			spareFrames.Put(f)
+		}
 		c.checkpoint()
 	}
 }

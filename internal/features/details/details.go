@@ -16,6 +16,7 @@ import (
 const (
 	maxBytes     = 128 << 10 // after which no further message gets its details
 	maxMentioned = 20        // of one message
+	usualUsers   = 16        // of a page
 )
 
 // PageDetails is what belongs to the messages of a page, as the reader may see it.
@@ -199,6 +200,9 @@ func (c *collector) addUsers(room engine.ID, users ...engine.ID) error {
 		shown, err := c.engine.UsersIn(c.who, room, []engine.ID{user})
 		if err != nil {
 			return err
+		}
+		if c.Users == nil {
+			c.Users = make([]engine.User, 0, usualUsers)
 		}
 		c.Users = append(c.Users, shown...)
 		c.named[user] = len(shown) > 0

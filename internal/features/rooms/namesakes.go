@@ -54,7 +54,7 @@ func listNamesakes(_ context.Context, c *feature.Call, _ feature.None) (Namesake
 	if err != nil {
 		return NamesakeList{}, err
 	}
-	index, err := lookalikesOf(c.Engine, r)
+	index, err := lookalikesOf(c.Engine, r, names)
 	if err != nil {
 		return NamesakeList{}, err
 	}
@@ -106,7 +106,7 @@ func presentMembers(e *engine.Engine, room engine.ID, ids []engine.ID) ([]engine
 
 // lookalikes indexes a room's members by the outlines of their names. It is immutable after finish.
 type lookalikes struct {
-	looks     []look      // in order
+	looks     []look      // in order; nil in a small room until somebody compares names
 	namesakes []engine.ID // in order: the members who share an outline
 
 	// Only of a small room.
@@ -176,7 +176,7 @@ func firstAfter[T any](sorted []T, after T, n int, compare func(a, b T) int) []T
 
 // lookalikesOf returns the present index of a small room. That of a large room is built with its sorted
 // names, and may be as far behind.
-func lookalikesOf(e *engine.Engine, r engine.Room) (*lookalikes, error) {
+func lookalikesOf(e *engine.Engine, r engine.Room, compared []string) (*lookalikes, error) {
 	if r.Members > engine.PresenceLimit {
 		names, err := namesOf(e, r)
 		if err != nil {
@@ -184,16 +184,27 @@ func lookalikesOf(e *engine.Engine, r engine.Room) (*lookalikes, error) {
 		}
 		return &names.lookalikes, nil
 	}
-	return engine.Part(e, slices.Concat([]byte("lookalikes"), r.ID[:]), nil, func(marks *engine.Marks) (*lookalikes, int, error) {
-		return indexSmallRoom(e, r.ID, marks)
+	// Every client that opens the room asks without names, and needs no looks. They are most of the index.
+	withLooks := len(compared) > 0
+	usable := func(x *lookalikes) bool { return x.looks != nil || !withLooks }
+	return engine.Part(e, slices.Concat([]byte("lookalikes"), r.ID[:]), usable, func(marks *engine.Marks) (*lookalikes, int, error) {
+		x, err := indexSmallRoom(e, r.ID, marks)
+		if err != nil {
+			return nil, 0, err
+		}
+		if !withLooks {
+			x.looks = nil
+		}
+		const idSize = len(engine.ID{})
+		return x, cap(x.looks)*(8+idSize) + (cap(x.members)+cap(x.namesakes))*idSize, nil
 	})
 }
 
-func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (_ *lookalikes, size int, _ error) {
+func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (*lookalikes, error) {
 	marks.Add(e, engine.About(engine.AboutRoom, room, engine.ID{}))
 	members, err := e.Store().MemberIDs(room, engine.ID{}, engine.PresenceLimit)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	x := &lookalikes{looks: make([]look, 0, 2*len(members)), members: make([]engine.ID, 0, len(members))}
 	*marks = slices.Grow(*marks, len(members))
@@ -206,7 +217,7 @@ func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (_ *l
 			continue
 		}
 		if err != nil {
-			return nil, 0, err
+			return nil, err
 		}
 		x.add(u)
 		x.members = append(x.members, u.ID)
@@ -215,6 +226,5 @@ func indexSmallRoom(e *engine.Engine, room engine.ID, marks *engine.Marks) (_ *l
 	}
 	x.finish()
 	x.version = base64.RawURLEncoding.EncodeToString(digest.Sum(nil)[:16])
-	const idSize = len(engine.ID{})
-	return x, cap(x.looks)*(8+idSize) + (cap(x.members)+cap(x.namesakes))*idSize, nil
+	return x, nil
 }

@@ -40,6 +40,11 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 			return nil, 0, err
 		}
 	}
+	authorize, err := e.Authorizer(who, room)
+	if err != nil {
+		return nil, 0, err
+	}
+	rights = make([]engine.RightName, 0, len(namedActions))
 	for _, a := range namedActions {
 		if a.right == engine.Right(engine.ActJoin) && role != engine.RoleNone && !r.Direct || a.right == engine.Right(engine.ActOpen) && !r.Private {
 			continue // permitted, but without effect
@@ -53,7 +58,11 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		if a.right == engine.Right(engine.ActInvite) && !adds {
 			continue
 		}
-		err := checkRight(e, who, room, a.right)
+		if a.right == engine.Right(engine.ActDeleteOwn) {
+			err = e.MayDeleteOwnIn(who, room)
+		} else {
+			_, err = authorize(a.right)
+		}
 		if err == nil {
 			rights, posts = append(rights, a.name), posts || a.right == engine.Right(engine.ActPost)
 		} else if !engine.Denied(err) {
@@ -100,15 +109,6 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		wait, err = e.SlowWait(e.Store(), room, who.User, time.Duration(r.SlowMode)*time.Second)
 	}
 	return rights, wait, err
-}
-
-// checkRight runs the check of the calls that need a right.
-func checkRight(e *engine.Engine, who *engine.Identity, room engine.ID, right engine.Right) error {
-	if right == engine.Right(engine.ActDeleteOwn) {
-		return e.MayDeleteOwnIn(who, room)
-	}
-	_, err := e.Authorize(who, room, right)
-	return err
 }
 
 // ServerRights returns what the caller may do outside of rooms.

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -33,6 +34,20 @@ func Outline(name string) string {
 
 // glyph returns what a character is taken for, or -1 if readers overlook it.
 func glyph(r rune) rune {
+	if r < utf8.RuneSelf {
+		return asciiGlyphs[r]
+	}
+	return findGlyph(r)
+}
+
+var asciiGlyphs = func() (glyphs [utf8.RuneSelf]rune) {
+	for r := range glyphs {
+		glyphs[r] = findGlyph(rune(r))
+	}
+	return glyphs
+}()
+
+func findGlyph(r rune) rune {
 	r = unicode.ToLower(withoutOutline(r))
 	if !unicode.In(r, unicode.L, unicode.N, unicode.S) {
 		return -1
