@@ -73,6 +73,9 @@ const aboutCredentials engine.SubjectKind = 'C'
 // aboutRecord names the cache entry of a record, with the hash of its key. Its tag is AboutRecords.
 const aboutRecord engine.SubjectKind = 'k'
 
+// aboutServerRecord is aboutRecord for a record of the server, with its type and key.
+const aboutServerRecord engine.SubjectKind = 'z'
+
 // defaultTag names the cache entry of the default rooms. Its tag is AboutPublic.
 var defaultTag = engine.About('D', engine.ID{}, engine.ID{})
 

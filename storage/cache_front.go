@@ -91,6 +91,20 @@ func (c *cache) find(key *engine.Subject) (*entry, bool) {
 	return e, true
 }
 
+// findEither is find for two keys of which usually one is cached. It asks Ristretto only if the table has neither.
+func (c *cache) findEither(a, b *engine.Subject) (*entry, bool) {
+	for _, key := range [...]*engine.Subject{a, b} {
+		bucket, hash := c.bucket(key)
+		if e := bucket.get(hash, key); e != nil && c.isValid(e) {
+			return e, true
+		}
+	}
+	if e, valid := c.find(a); valid {
+		return e, true
+	}
+	return c.find(b)
+}
+
 func (c *cache) isValid(e *entry) bool { return !c.bypasses(e.deps[:]) && c.fresh(e.deps[:]) }
 
 // set adds an entry for find.

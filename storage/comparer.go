@@ -36,6 +36,9 @@ func split(k []byte) int {
 
 func compare(a, b []byte) int {
 	an, bn := split(a), split(b)
+	if an == bn {
+		return bytes.Compare(a, b)
+	}
 	if c := bytes.Compare(a[:an], b[:bn]); c != 0 {
 		return c
 	}

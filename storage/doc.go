@@ -13,7 +13,7 @@
 //   - Writing events, and deriving views from them: tx, log, view, recent_uploads.
 //   - Reading history: view_history, cache_newest, cache_page, cache_parts.
 //   - Other queries and their caches: read, expiry_read, cache.
-//   - Indexes: search, activity, thread, room_index, outsider_index, edit_index.
+//   - Indexes: search, activity, thread, room_index, outsider_index, edit_index, reaction_index.
 //   - Removing content from the disk: erase, holds, compact.
 //   - Copying a store: snapshot, export, import.
 //   - Full and failing disks: backpressure, ballast, guard, jobs, wal, manifest.
@@ -63,7 +63,8 @@
 // views follow from the log as it then is.
 //
 // It scans the log, and blanks each obsolete text in the entry and in the view that holds it
-// (erase.go, erase_events.go). Then it reads the search segments concerned again (search_erase.go), and
+// (erase.go, erase_events.go). Of the events before the last erasure, it examines only those that later ones
+// concern (erase_changes.go). Then it reads the search segments concerned again (search_erase.go), and
 // has Pebble rewrite the files in which something has changed (erase_disk.go). Peers compare positions and not
 // contents, so each node erases for itself. One that catches up may get a blank post shortly before the edit
 // that replaced it.
@@ -140,8 +141,8 @@
 //     would need the same erasure.
 //   - An index of obsolete events: every edit and read marker would pay for it, and stores of older
 //     versions would need the scan anyway.
-//   - Scanning only what follows the last erasure: a new marker, record or sign-in, or the end of a hold,
-//     makes older events obsolete, and nothing leads to them.
+//   - Reading only what follows the last erasure: a new marker, record or sign-in makes older events
+//     obsolete, and nothing leads to them.
 //   - Cutting off the beginning of a log: accounts, memberships and keys are there.
 //   - Never using a write-ahead log again: each sync of a new file also writes its size.
 //

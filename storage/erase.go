@@ -88,7 +88,9 @@ type eraser struct {
 	installed uint64                    // Store.installed at the start
 	reports   map[reportKey]loggedEvent // the newest event so far of each record of engine.RecordErasure
 
-	deleted map[engine.ID]bool // for each room that the scan has met
+	changes *changeSet
+	dropped map[engine.Origin]bool // the logs from which it may have dropped events
+	deleted map[engine.ID]bool     // for each room that the scan has met
 
 	seen    uint64        // Store.appended at the last pause
 	written time.Time     // when that last changed
@@ -97,12 +99,16 @@ type eraser struct {
 
 func (x *eraser) run() error {
 	s := x.s
-	var at engine.Position
+	x.dropped = map[engine.Origin]bool{}
 	x.installed, x.reports = s.installed.Load(), map[reportKey]loggedEvent{}
 	if s.unrepaired.Load() {
 		return errors.New("the store is damaged, so its views cannot tell what is obsolete: run klatch admin check")
 	}
-	if err := x.write(func(*Tx) (err error) { at, err = readPosition(s.db); return err }); err != nil {
+	at, rules, err := x.begin()
+	if err != nil {
+		return err
+	}
+	if err := x.readChanges(at); err != nil {
 		return err
 	}
 	if err := s.cutTables(); err != nil {
@@ -117,6 +123,9 @@ func (x *eraser) run() error {
 		passed += last
 	}
 	for o, last := range at.All() { // only now: one origin's report can replace another's
+		if !x.dropped[o] && !x.changes.mayHaveSkips(o, last) {
+			continue
+		}
 		if err := x.joinSkips(o, last); err != nil {
 			return err
 		}
@@ -127,11 +136,41 @@ func (x *eraser) run() error {
 	if err := x.eraseDisk(); err != nil {
 		return err
 	}
-	err := x.write(func(t *Tx) error { return t.set(localKey(localErased), append(x.order[:], at.String()...)) })
-	if err != nil {
+	if err := x.finish(at, rules); err != nil {
 		return err
 	}
 	return s.flushed()
+}
+
+// begin returns the position up to which it erases, and the rules there.
+func (x *eraser) begin() (at engine.Position, rules []byte, err error) {
+	err = x.write(func(t *Tx) error {
+		at, err = readPosition(x.s.db)
+		if err != nil {
+			return err
+		}
+		rules, err = x.s.erasureRules()
+		if err != nil {
+			return err
+		}
+		x.changes, err = t.takeChanges(rules)
+		return err
+	})
+	return at, rules, err
+}
+
+// finish notes what begin has returned, for HasErased and the next erasure.
+func (x *eraser) finish(at engine.Position, rules []byte) error {
+	erased := slices.Concat(x.order[:], []byte(at.String()))
+	return x.write(func(t *Tx) error {
+		if err := t.set(localKey(localErased), erased); err != nil {
+			return err
+		}
+		if rules == nil {
+			return nil
+		}
+		return t.set(localKey(localExamined), slices.Concat(rules, erased))
+	})
 }
 
 // write commits a batch between two of the committer. It does not wait for the disk: a crash only
@@ -186,22 +225,23 @@ func (x *eraser) pause(begun time.Time) error {
 // Limits of one step. A batch holds up the committer.
 const (
 	eraseScan  = 256  // log entries that are examined
-	erasePass  = 8192 // log entries that are read, with the posts that need no examination
+	erasePass  = 8192 // log entries that are read, with those that need no examination
 	eraseBatch = 16   // of those that are rewritten at once
 	eraseBytes = 256 << 10
 )
 
 // loggedEvent is a log entry. The event is nil for a post.
 type loggedEvent struct {
-	head  engine.LogEntry
-	event *engine.Event
+	head     engine.LogEntry
+	event    *engine.Event
+	unwanted bool // then it has only its head
 }
 
-// scanLog calls fn for the entries of an origin up to last, some at a time, until fn returns false. Of
-// consecutive posts in rooms that are not wanted it may pass only the last.
-func (x *eraser) scanLog(o engine.Origin, last uint64, wanted func(room engine.ID) bool, fn func([]loggedEvent) (bool, error)) error {
+// scanLog calls fn for some entries of an origin at a time, from first to last, until fn returns false. Of
+// consecutive entries that are not wanted it may pass only the last.
+func (x *eraser) scanLog(o engine.Origin, first, last uint64, wanted func(loggedEvent) bool, fn func([]loggedEvent) (bool, error)) error {
 	var list []loggedEvent
-	for next := uint64(1); next <= last; {
+	for next := first; next <= last; {
 		begun := time.Now()
 		var err error
 		list, err = x.readLog(list[:0], span{logKey(o, next), logKey(o, last+1)}, wanted)
@@ -220,13 +260,12 @@ func (x *eraser) scanLog(o engine.Origin, last uint64, wanted func(room engine.I
 }
 
 // readLog appends the entries of one step of scanLog.
-func (x *eraser) readLog(list []loggedEvent, keys span, wanted func(room engine.ID) bool) ([]loggedEvent, error) {
+func (x *eraser) readLog(list []loggedEvent, keys span, wanted func(loggedEvent) bool) ([]loggedEvent, error) {
 	it, err := keys.iter(x.s.view())
 	if err != nil {
 		return nil, err
 	}
 	read, size := 0, 0
-	unwanted := false // the last of the list
 	for ok := it.First(); ok && read < erasePass && len(list) < eraseScan && size < eraseBytes; ok = it.Next() {
 		l, err := parseLogged(it.Key(), it.Value())
 		if err != nil {
@@ -234,10 +273,14 @@ func (x *eraser) readLog(list []loggedEvent, keys span, wanted func(room engine.
 		}
 		read++
 		size += len(it.Value())
-		after := unwanted
-		unwanted = l.event == nil && !wanted(l.head.Room)
-		if after && unwanted {
-			list = list[:len(list)-1]
+		if !wanted(l) {
+			l = loggedEvent{head: l.head, unwanted: true}
+		}
+		if l.event != nil {
+			l.event.Data = slices.Clone(l.event.Data)
+		}
+		if n := len(list); n > 0 && l.unwanted && list[n-1].unwanted {
+			list = list[:n-1]
 		}
 		list = append(list, l)
 	}
@@ -256,13 +299,11 @@ func (x *eraser) mayBeDeleted(room engine.ID) bool {
 	return deleted
 }
 
+// parseLogged returns an event that aliases the entry.
 func parseLogged(raw, entry []byte) (l loggedEvent, err error) {
 	k, err := parseKey(raw)
 	if err != nil {
 		return l, err
-	}
-	if len(entry) != pointerSize {
-		entry = slices.Clone(entry)
 	}
 	l.head, l.event, err = readEntry(&k, entry)
 	l.head.Seq = k.seq
@@ -273,17 +314,22 @@ func parseLogged(raw, entry []byte) (l loggedEvent, err error) {
 // that only those with something to erase hold up the committer.
 func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
 	x.deleted = map[engine.ID]bool{} // a room that is deleted from now on is left to the next erasure
-	return x.scanLog(o, last, x.mayBeDeleted, func(list []loggedEvent) (more bool, err error) {
+	wanted := func(l loggedEvent) bool {
+		if l.head.Kind == engine.KindSkipped || l.event == nil && !x.mayBeDeleted(l.head.Room) {
+			return false
+		}
+		return x.changes.mayConcern(o, l)
+	}
+	return x.scanLog(o, 1, last, wanted, func(list []loggedEvent) (more bool, err error) {
 		x.progress.at("log", passed+list[0].head.Seq-1)
 		n := len(list)
 		list = slices.DeleteFunc(list, func(l loggedEvent) bool { return l.head.Stamp > x.order.Stamp() })
 		more = len(list) == n
+		list = slices.DeleteFunc(list, func(l loggedEvent) bool { return l.unwanted })
 		if err := x.dropMarkers(list); err != nil {
 			return false, err
 		}
-		list = slices.DeleteFunc(list, func(l loggedEvent) bool {
-			return isMarker(l) || l.event == nil && !x.mayBeDeleted(l.head.Room)
-		})
+		list = slices.DeleteFunc(list, isMarker)
 		scope, err := x.s.holdScope(x.ctx)
 		if err != nil {
 			return false, err
@@ -292,6 +338,9 @@ func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
 		due := list[:0]
 		for _, l := range list {
 			if l.event != nil && x.s.DecodePayload(l.event) != nil {
+				continue
+			}
+			if !x.changes.concerns(o, l) {
 				continue
 			}
 			before := trial.Erased
@@ -359,8 +408,17 @@ func (x *eraser) eraseEntries(o engine.Origin, list []loggedEvent) error {
 	}
 	x.Blanked += r.Blanked
 	x.Dropped += r.Dropped
+	if r.Dropped > 0 {
+		for _, l := range list {
+			if l.event != nil {
+				x.dropped[l.event.Origin] = true // a replaced report may be of another origin
+			}
+		}
+	}
 	return nil
 }
+
+func isSkipped(l loggedEvent) bool { return l.head.Kind == engine.KindSkipped }
 
 // joinSkips makes one entry of each run of Skipped events. Only an erasure changes these entries.
 func (x *eraser) joinSkips(o engine.Origin, last uint64) error {
@@ -369,10 +427,10 @@ func (x *eraser) joinSkips(o engine.Origin, last uint64) error {
 	}
 	var before mark // the last event that is no Skipped
 	var open uint64 // the entry of the run that follows it; 0: none yet
-	return x.scanLog(o, last, func(engine.ID) bool { return false }, func(list []loggedEvent) (bool, error) {
+	return x.scanLog(o, 1, last, isSkipped, func(list []loggedEvent) (bool, error) {
 		runs := map[uint64]*engine.Event{} // nil: the entry goes
 		for _, l := range list {
-			if l.head.Kind != engine.KindSkipped {
+			if !isSkipped(l) {
 				before, open = mark{l.head.Seq, l.head.Stamp}, 0
 				continue
 			}

@@ -31,6 +31,7 @@ func (x *eraser) dropMarkers(list []loggedEvent) error {
 		}
 		if p, ok := e.Payload.(*engine.Read); ok && p.Message.Compare(marker) < 0 {
 			dead = append(dead, e)
+			x.dropped[e.Origin] = true
 		}
 	}
 	for part := range slices.Chunk(dead, markersBatch) {

@@ -210,6 +210,7 @@ func (n *erasingNode) act(t *testing.T, w *world, peer *erasingNode, rng *rand.R
 		}
 		_, err := n.Erase(t.Context(), order, nil)
 		noError(t, err)
+		wantErasedWhole(t, n.Store, order)
 		return "erase"
 	case choice < 9:
 		pull(t, n.Store, peer.Store, randomPosition(w, n.Position(), n.Position().Merge(peer.Position()), rng))
@@ -265,9 +266,7 @@ func checkErased(t *testing.T, s *Store, w *world, rng *rand.Rand, format int) {
 	if s.Format() != format {
 		t.Errorf("format %d, want %d", s.Format(), format)
 	}
-	if again, err := s.Erase(t.Context(), lastPossibleID, nil); err != nil || again != (Erased{}) {
-		t.Errorf("a second erasure: %+v, %v", again, err)
-	}
+	wantErasedWhole(t, s, lastPossibleID)
 	for o, last := range s.Position().All() {
 		for entry, err := range s.Events(o, 0, last) {
 			noError(t, err)

@@ -15,8 +15,8 @@ import (
 type Options struct {
 	// Memory is the total size of the store's caches in bytes: half for Pebble's block cache,
 	// a quarter for its memtables, three sixteenths for the cache of records and newest pages,
-	// and the rest for the search index. The part from 224 to 480 MiB goes only to the records and pages
-	// (five eighths) and to the blocks, which fill on demand.
+	// and the rest for the search index. The part from 224 to 384 MiB goes only to the records and pages,
+	// which fill on demand.
 	// The default is 256 MiB, the minimum 1 MiB.
 	Memory int64
 	// Reserve is the number of bytes of the disk that must stay free: with less, the store
@@ -63,12 +63,12 @@ type memoryShares struct {
 	tables int64
 }
 
-// shares gives a store of up to 480 MiB the same memtables and tables as one of 224 MiB. So a small chat
+// shares gives a store of up to 384 MiB the same blocks, memtables and tables as one of 224 MiB. So a small chat
 // takes no more memory on a large machine.
 func (o Options) shares() memoryShares {
-	onDemand := min(max(o.Memory-224<<20, 0), 256<<20)
+	onDemand := min(max(o.Memory-224<<20, 0), 160<<20)
 	rest := o.Memory - onDemand
-	return memoryShares{blocks: rest/2 + onDemand*3/8, memtable: rest / 16, records: rest*3/16 + onDemand*5/8, tables: rest * 3 / 16}
+	return memoryShares{blocks: rest / 2, memtable: rest / 16, records: rest*3/16 + onDemand, tables: rest * 3 / 16}
 }
 
 func (o Options) withDefaults() Options {

@@ -7,8 +7,8 @@ import (
 )
 
 func TestMoreMemoryFillsOnDemand(t *testing.T) {
-	small, large := Options{Memory: 224 << 20}, Options{Memory: 480 << 20, FS: vfs.NewMem()}
-	if a, b := small.shares(), large.shares(); a.tables != b.tables || a.memtable != b.memtable || b.blocks+b.records-a.blocks-a.records != 256<<20 {
+	small, large := Options{Memory: 224 << 20}, Options{Memory: 384 << 20, FS: vfs.NewMem()}
+	if a, b := small.shares(), large.shares(); a.tables != b.tables || a.memtable != b.memtable || a.blocks != b.blocks || b.records-a.records != 160<<20 {
 		t.Errorf("the shares grow from %+v to %+v", a, b)
 	}
 	s, err := Open("data", large)

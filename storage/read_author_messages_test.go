@@ -78,19 +78,35 @@ func (c *check) messagesBy(q engine.AuthorQuery, all []engine.Message) {
 }
 
 func (c *check) reactionsBy(user engine.ID) {
-	var want, got []engine.ReactionRef
-	err := c.s.EachReaction(c.t.Context(), engine.ID{}, engine.ID{}, func(of engine.MessageRef, by engine.ID, emoji string) {
+	var want []engine.ReactionRef
+	noError(c.t, c.s.EachReaction(c.t.Context(), engine.ID{}, engine.ID{}, func(of engine.MessageRef, by engine.ID, emoji string) {
 		if by == user {
 			want = append(want, engine.ReactionRef{MessageRef: of, Emoji: emoji})
 		}
-	})
-	for after := new(engine.MessageRef); after != nil && err == nil; {
-		var page engine.ReactionPage
-		page, err = c.s.scanReactionsBy(user, engine.ID{}, *after, 2)
-		got = append(got, page.Items...)
-		after = page.Next
+	}))
+	c.reactionsIn(user, engine.ID{}, want)
+	if len(want) > 0 {
+		room := pickOf(c.rng, want).Room
+		c.reactionsIn(user, room, slices.DeleteFunc(want, func(r engine.ReactionRef) bool { return r.Room != room }))
 	}
-	c.same("reactions by a user", got, want, err)
+}
+
+// reactionsIn compares short pages of the scan and of the index.
+func (c *check) reactionsIn(user, room engine.ID, want []engine.ReactionRef) {
+	readers := []func(user, room engine.ID, after engine.MessageRef, most int) (engine.ReactionPage, error){c.s.scanReactionsBy}
+	if c.s.roomsIndexed.Load() {
+		readers = append(readers, c.s.indexedReactionsBy)
+	}
+	for _, read := range readers {
+		var got []engine.ReactionRef
+		for after := new(engine.MessageRef); after != nil; {
+			page, err := read(user, room, *after, 2)
+			noError(c.t, err)
+			got = append(got, page.Items...)
+			after = page.Next
+		}
+		c.same("reactions by a user", got, want, nil)
+	}
 }
 
 func newAuthorWorld(t *testing.T, seed uint64) *searchWorld {

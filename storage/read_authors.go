@@ -7,19 +7,10 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// No index leads from a user to their reactions, or to the rooms that they have named: it would cost every
-// such write, and only moderation and exports ask. These methods scan instead.
+// No index leads from a user to the rooms that they have named: only moderation asks, and scans instead.
 
-// ReactionsBy implements engine.Store.
-func (s *Store) ReactionsBy(ctx context.Context, user, room engine.ID, after engine.MessageRef) (engine.ReactionPage, error) {
-	if err := ctx.Err(); err != nil {
-		return engine.ReactionPage{}, err
-	}
-	return s.scanReactionsBy(user, room, after, authorScan)
-}
-
-// scanReactionsBy looks at so many reactions, or until it has found authorPlaces, and then at the rest of
-// the last message's.
+// scanReactionsBy is ReactionsBy without the index. It looks at so many reactions, or until it has found
+// authorPlaces, and then at the rest of the last message's.
 func (s *Store) scanReactionsBy(user, room engine.ID, after engine.MessageRef, most int) (engine.ReactionPage, error) {
 	it, err := s.iter(prefixIn(kindReaction, room))
 	if err != nil {
@@ -109,21 +100,24 @@ func (s *Store) RoomsSetBy(ctx context.Context, user engine.ID, fn func(room eng
 
 // DirectRoomsOpenedBy implements engine.Store.
 func (s *Store) DirectRoomsOpenedBy(ctx context.Context, user engine.ID) ([]engine.ID, error) {
-	var rooms []engine.ID
-	err := s.scan([]byte{kindRoom}, func(k key, v []byte) error {
-		var r roomRecord
-		if err := decodeRecord(v, &r); err != nil {
-			return err
-		}
-		if r.exists() && r.Direct.Value && r.By == user {
-			rooms = append(rooms, k.ids[0])
-		}
-		return ctx.Err()
-	})
+	rooms, err := s.RoomsEverOf(user)
 	if err != nil {
 		return nil, err
 	}
-	return rooms, nil
+	var opened []engine.ID
+	for _, room := range rooms {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		r, err := readRoomRecord(s, room)
+		if err != nil {
+			return nil, err
+		}
+		if r.exists() && r.Direct.Value && r.By == user {
+			opened = append(opened, room)
+		}
+	}
+	return opened, nil
 }
 
 // actorOf returns the User of an event.

@@ -20,8 +20,8 @@ type reads struct {
 
 // add adds the cost of an iterator. Call it before the iterator is closed.
 func (r *reads) add(it *pebble.Iterator) {
-	r.watch(it)
 	s := it.Stats()
+	r.watch(&s)
 	r.seeks.Add(uint64(s.ForwardSeekCount[pebble.InterfaceCall] + s.ReverseSeekCount[pebble.InterfaceCall]))
 	r.steps.Add(uint64(s.ForwardStepCount[pebble.InterfaceCall] + s.ReverseStepCount[pebble.InterfaceCall]))
 	r.internal.Add(uint64(s.ForwardStepCount[pebble.InternalIterCall] + s.ReverseStepCount[pebble.InternalIterCall]))
@@ -49,8 +49,7 @@ func (it *iterator) Close() error {
 const staleSteps = 2000
 
 // watch records whether an iterator has stepped over too many old versions.
-func (r *reads) watch(it *pebble.Iterator) {
-	s := it.Stats()
+func (r *reads) watch(s *pebble.IteratorStats) {
 	asked := s.ForwardStepCount[pebble.InterfaceCall] + s.ReverseStepCount[pebble.InterfaceCall]
 	made := s.ForwardStepCount[pebble.InternalIterCall] + s.ReverseStepCount[pebble.InternalIterCall]
 	if made > asked+staleSteps {

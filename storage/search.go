@@ -42,6 +42,9 @@ func (s *Store) Search(ctx context.Context, q *engine.SearchQuery, reader engine
 	if err != nil {
 		return page, err
 	}
+	if newest := x.newest.Load(); newest != nil {
+		in.Tails = append(in.Tails, newest)
+	}
 	f := finder{s: s, ctx: ctx, query: query, q: q, reader: reader, page: &page}
 	err = f.run(query.Find(q, in))
 	return page, done(index, err)

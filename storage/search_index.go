@@ -67,6 +67,9 @@ type indexer struct {
 	position engine.Position
 	moved    chan struct{} // closed when the position changes
 
+	newest   atomic.Pointer[search.Tail] // see search_newest.go; nil: none
+	newestAt engine.Position             // up to which that has been read
+
 	imports map[engine.Origin]uint64 // how far the large ones were stored at the last step
 	written chan error               // of the table that is being written; nil: none
 }
@@ -222,6 +225,9 @@ func (x *indexer) run(ctx context.Context) {
 		if !loaded {
 			err = x.load()
 			loaded = err == nil
+			if at := x.s.Position(); loaded && at.Behind(x.position) > indexFar {
+				x.s.damage.met(x.beginNewest(at)) // the index meets the same events later, and reports their errors
+			}
 		}
 		if loaded {
 			x.renewTail(ctx)
@@ -250,6 +256,10 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 	begun := time.Now()
 	target := x.s.Position()
 	far := target.Behind(x.position) > indexFar
+	if err := x.extendNewest(target); err != nil {
+		x.newest.Store(nil)
+		return false, err
+	}
 	postponed := false
 	read := map[engine.Origin]uint64{}
 	advance := func() { // not for each origin: it copies the position

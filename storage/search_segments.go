@@ -95,13 +95,18 @@ func (x *indexer) finish() {
 	x.merges.Wait()
 }
 
-// saveTail writes the tail of an indexer that has ended, unless it is small. The next start would have to read
-// those messages again, and still does if this fails.
+// saveTail writes the tail of an indexer that has ended, unless it is small and covers few events. The next start
+// would have to read those again, and still does if this fails.
 func (x *indexer) saveTail() {
 	if x == nil || len(x.tails()) > 1 { // the earlier one is not written, and would leave a gap
 		return
 	}
-	if x.current.Size() >= x.limit/4 {
+	var saved engine.Position
+	if last := x.lastSegment(); last != nil {
+		saved, _ = engine.ParsePosition(last.Position) // load has checked it
+	}
+	size := x.current.Size()
+	if size >= x.limit/4 || size > 0 && x.position.Behind(saved) > indexFar {
 		_ = x.writeSegment(x.current, x.position, func() { x.current = search.NewTail() })
 	}
 }

@@ -206,7 +206,7 @@ func TestErasureOfCopiedIndexes(t *testing.T) {
 	order := c.add(engine.KindDeleted, lobby, ann, &engine.Deleted{Message: deleted})
 	c.commit()
 	before := indexedChunks(t, c.s)
-	noError(t, (&eraser{s: c.s, ctx: t.Context(), order: order}).eraseLog(7, c.seq, 0))
+	noError(t, (&eraser{changes: &changeSet{all: true}, dropped: map[engine.Origin]bool{}, s: c.s, ctx: t.Context(), order: order}).eraseLog(7, c.seq, 0))
 	halfway := indexedChunks(t, c.s)
 	c.erase()
 	after := indexedChunks(t, c.s)

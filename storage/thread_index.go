@@ -23,7 +23,7 @@ import (
 //	u | user | room | root       how many live replies the user wrote or is mentioned in; user zero
 //	                             is @room. It exists also for the root's author, for users who have
 //	                             followed the thread, and at 0
-//	w                            completeValue: the index is complete, and so are room_index.go and outsider_index.go
+//	w                            completeValue: the index is complete, and so are those of rooms, outsiders and reactions
 //
 // An aside is a reply that only its thread shows. For every aside, n has the nearest other message
 // before it and after it, so a reader skips any number of asides with one seek. n may have more: once
@@ -275,8 +275,8 @@ func (t *Tx) indexFollow(e *engine.Event, p *engine.RecordSet) error {
 }
 
 // completeValue is the value of threadComplete. v0.7.0 leaves an empty one when it builds the index, which
-// then lacks former members. v0.8.0 leaves 6, and no outsiders.
-var completeValue = []byte{7}
+// then lacks former members. v0.8.0 leaves 6, and neither outsiders nor reactions.
+var completeValue = []byte{8}
 
 func threadIndexComplete(g getter) (bool, error) {
 	v, err := g.get(threadKey(threadComplete))

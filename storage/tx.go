@@ -355,7 +355,7 @@ func (t *Tx) Discard() {
 
 func (t *Tx) close() {
 	if t.prober != nil {
-		t.s.reads.watch(t.prober.it)
+		t.s.reads.watch(new(t.prober.it.Stats()))
 		_ = t.prober.close()
 	}
 	_ = t.batch.Close()

@@ -196,7 +196,11 @@ func (x *expiry) releaseNonce(m *message) error {
 func (x *expiry) indexes() error {
 	early := x.keysOf([]byte{kindEarly})
 	x.early -= len(early)
-	for _, k := range slices.Concat(early, x.keysOf([]byte{kindReaction}), x.keysOf(threadPrefix(threadNeighbour)), x.keysOf(threadPrefix(indexEdit))) {
+	reactions := x.keysOf([]byte{kindReaction})
+	for _, k := range reactions {
+		x.note(x.unindexReaction(k))
+	}
+	for _, k := range slices.Concat(early, reactions, x.keysOf(threadPrefix(threadNeighbour)), x.keysOf(threadPrefix(indexEdit))) {
 		x.note(x.del(k))
 	}
 	for _, k := range x.keysOf([]byte{kindFiles}) {

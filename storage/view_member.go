@@ -58,22 +58,21 @@ func readRole(g getter, room, user engine.ID) (engine.Role, error) {
 
 // Role implements engine.Reader.
 func (s *Store) Role(room, user engine.ID) (engine.Role, error) {
-	// A list of the user's rooms saves an entry and a read for each room that they open. Sessions of the
-	// web client load the open rooms, and others all.
-	for _, list := range [...]engine.SubjectKind{engine.AboutRoomsOf, aboutOpenRoomsPage} {
-		if role, found := s.listedRole(list, room, user); found {
-			s.cache.hits.Add(1)
-			return role, nil
-		}
+	if role, found := s.listedRole(room, user); found {
+		s.cache.hits.Add(1)
+		return role, nil
 	}
 	a := engine.About(engine.AboutRole, room, user)
 	return cached(s.cache, a, a, a, 0, func() (engine.Role, error) { return readRole(s, room, user) })
 }
 
 // listedRole returns a user's role from the first page of a list of their rooms, if that is cached and has the room.
-func (s *Store) listedRole(list engine.SubjectKind, room, user engine.ID) (role engine.Role, found bool) {
-	key := engine.About(list, user, engine.ID{})
-	e, valid := s.cache.find(&key)
+// That saves an entry and a read for each room that they open. Sessions of the web client load the open rooms,
+// and others all.
+func (s *Store) listedRole(room, user engine.ID) (role engine.Role, found bool) {
+	all := engine.About(engine.AboutRoomsOf, user, engine.ID{})
+	open := engine.About(aboutOpenRoomsPage, user, engine.ID{})
+	e, valid := s.cache.findEither(&open, &all)
 	rooms, isList := e.value.(*[]engine.Membership)
 	if !valid || !isList {
 		return engine.RoleNone, false

@@ -152,17 +152,19 @@ func (s *Store) messages(room engine.ID) (*iterator, error) {
 
 // seekMessage reads one message. If there is none, it returns one without parts.
 //
-// It seeks each part: Next would step over every version of the previous part that a memtable
+// After the post it seeks each part: Next would step over every version of the previous part that a memtable
 // still holds, and a message that changes often has thousands.
 func seekMessage(it *iterator, room, id engine.ID) (*message, error) {
 	m := &message{room: room, id: id}
-	for sub := byte(subPost); sub <= subLast; sub++ {
-		if !it.SeekPrefixGE(messageKey(room, id, sub)) || messageID(it.Key()) != id {
-			break
-		}
-		var err error
-		if sub, err = m.read(it); err != nil {
+	for ok := it.SeekPrefixGE(messageKey(room, id, subPost)); ok && messageID(it.Key()) == id; {
+		sub, err := m.read(it)
+		if err != nil {
 			return nil, err
+		}
+		if sub == subPost {
+			ok = it.Next()
+		} else {
+			ok = sub < subLast && it.SeekPrefixGE(messageKey(room, id, sub+1))
 		}
 	}
 	return m, it.Error()

@@ -127,6 +127,9 @@ func (t *Tx) react(e *engine.Event, p *engine.Reacted) error {
 	}
 	t.invalidateMessage(e.Room, p.Message)
 	if now.on {
+		if err := t.indexReaction(e.Room, p.Message, e.User); err != nil {
+			return err
+		}
 		return t.countReaction(e.Room, p.Message, p.Emoji, 1)
 	}
 	return t.countReaction(e.Room, p.Message, p.Emoji, -1)

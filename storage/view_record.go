@@ -262,9 +262,18 @@ func (s *Store) Record(owner, message engine.ID, typ, key string) (engine.Record
 		return engine.RecordSet{}, engine.ErrNotFound
 	}
 	p := engine.RecordSet{Type: typ, Key: key, Message: message}
-	sum := sha256.Sum256(recordKey(owner, &p, false))
-	answer, tag := engine.About(aboutRecord, engine.ID(sum[:idSize]), engine.ID(sum[idSize:])), typeTag(owner, typ)
-	return cached(s.cache, answer, tag, tag, 0, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
+	tag := typeTag(owner, typ)
+	return cached(s.cache, recordEntryKey(owner, &p), tag, tag, 0, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
+}
+
+// recordEntryKey names the cache entry of a record. Nearly every request reads some of the server's, whose
+// names are mostly short enough to need no hash.
+func recordEntryKey(owner engine.ID, p *engine.RecordSet) engine.Subject {
+	if owner.IsZero() && p.Message.IsZero() {
+		return engine.AboutText(aboutServerRecord, p.Type+beforeKey+p.Key)
+	}
+	sum := sha256.Sum256(recordKey(owner, p, false))
+	return engine.About(aboutRecord, engine.ID(sum[:idSize]), engine.ID(sum[idSize:]))
 }
 
 // Record implements engine.Reader.

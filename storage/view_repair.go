@@ -22,7 +22,7 @@ import (
 // (thread_index.go). Both let the interruption of a stream replace earlier edits. The third release lacks
 // the index of mentions by author (view_mention.go), and the fourth the room index (room_index.go). Releases
 // up to v0.7.0, which count as the fifth, lack the former members in that index. The sixth, v0.8.0, lacks
-// the index of outsiders (outsider_index.go).
+// the indexes of outsiders and of reactions (outsider_index.go, reaction_index.go).
 //
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
@@ -31,7 +31,7 @@ import (
 //
 // A new view that depends on events of released kinds needs a step there, another name for localApplied,
 // another completeValue, and a case in completeRelease.
-const localApplied = "applied.7"
+const localApplied = "applied.8"
 
 // localAppliedBefore is localApplied of the sixth release.
 const localAppliedBefore = "applied.6"

@@ -51,6 +51,7 @@ func (r *viewRepair) steps() []repairStep {
 		{"rooms", 5, []byte{kindRoomMember}, r.indexRoom, nil},
 		{"rooms", 6, []byte{kindMemberReg}, r.indexEverMember, nil},
 		{"accounts", 7, []byte{kindUser}, r.indexOutsider, nil},
+		{"reactions", 7, []byte{kindReaction}, r.indexReaction, nil},
 		{"log", 3, []byte{kindLog}, inlineEvents(r.replayRegister), nil},
 		{"streams", 3, []byte{kindLog}, inlineEvents(r.replayEdit), interrupted},
 		{"streams", 3, interrupted, func(k key, _ []byte) error { return r.t.del(k.build()) }, nil},
@@ -76,6 +77,7 @@ func (r *viewRepair) run() error {
 	r.t.note(errors.Join(r.t.set(threadKey(threadComplete), completeValue), r.t.del(threadKey(repairPlace))))
 	r.t.note(r.t.del(localKey("applied.5")))
 	r.t.note(r.t.del(localKey(localAppliedBefore)))
+	r.t.note(r.t.del(localKey(localExamined))) // the other version may have left an erasure unfinished
 	r.t.note(r.t.set(localKey(localApplied), appliedValue(r.h.events)))
 	if err := r.s.commitInstall(r.t, r.h); err != nil || !r.s.threadRooms.any.Load() {
 		return err
@@ -98,7 +100,7 @@ func (r *viewRepair) begin() error {
 		r.s.log.Info("continuing an interrupted build of the indexes")
 		return nil
 	}
-	stale := [][]byte{threadPrefix(indexOpenRoom), threadPrefix(indexArchivedRoom), threadPrefix(indexEverRoom), threadPrefix(indexOutsider)}
+	stale := [][]byte{threadPrefix(indexOpenRoom), threadPrefix(indexArchivedRoom), threadPrefix(indexEverRoom), threadPrefix(indexOutsider), threadPrefix(indexReaction)}
 	marks := []byte{threadComplete, threadCompleteBefore, activityApplied, activityBegun}
 	switch r.from = completeRelease(r.s.db, r.h.events); r.from {
 	case 0:
@@ -106,10 +108,10 @@ func (r *viewRepair) begin() error {
 	case 3:
 		stale = append(stale, threadPrefix(threadMention))
 	case 5:
-		stale = [][]byte{threadPrefix(indexEverRoom), threadPrefix(indexOutsider)}
+		stale = [][]byte{threadPrefix(indexEverRoom), threadPrefix(indexOutsider), threadPrefix(indexReaction)}
 		marks = []byte{threadComplete, threadCompleteBefore}
 	case 6:
-		stale = [][]byte{threadPrefix(indexOutsider)}
+		stale = [][]byte{threadPrefix(indexOutsider), threadPrefix(indexReaction)}
 		marks = []byte{threadComplete, threadCompleteBefore}
 	}
 	for _, prefix := range stale {

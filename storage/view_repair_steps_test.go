@@ -16,7 +16,7 @@ import (
 
 // leaveAsRelease closes a store with the marks of a release, and a stale key in place of each index that it lacks.
 func leaveAsRelease(t *testing.T, s *Store, release int) {
-	for _, kind := range []byte(map[int]string{2: "acdefghmnopru", 3: "defghmo", 4: "defgho", 5: "e"}[release]) {
+	for _, kind := range []byte(map[int]string{2: "Racdefghmnopru", 3: "Rdefghmo", 4: "Rdefgho", 5: "Re"}[release]) {
 		lower, upper := bounds(threadPrefix(kind))
 		noError(t, errors.Join(s.db.DeleteRange(lower, upper, nil), s.db.Set(threadKey(kind, engine.ID{9}, engine.ID{9}), nil, nil)))
 	}
@@ -29,7 +29,12 @@ func leaveAsRelease(t *testing.T, s *Store, release int) {
 func TestRepairContinues(t *testing.T) {
 	t.Parallel()
 	w, reference := threadedWorld(t, 3)
-	for release, steps := range map[int][]string{2: {"log", "mentions", "rooms", "streams", "threads"}, 3: {"mentions", "rooms"}, 4: {"rooms"}, 5: {"rooms"}} {
+	for release, steps := range map[int][]string{
+		2: {"log", "mentions", "reactions", "rooms", "streams", "threads"},
+		3: {"mentions", "reactions", "rooms"},
+		4: {"reactions", "rooms"},
+		5: {"reactions", "rooms"},
+	} {
 		disk := vfs.NewCrashableMem()
 		s := openMem(t, disk)
 		apply(t, s, w, w.end(), w.rng)
