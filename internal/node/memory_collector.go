@@ -10,27 +10,17 @@ import (
 	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
-// These bound how much more often than by default the garbage collector runs.
-const (
-	leastGCPercent     = 60
-	leastLongGCPercent = 90 // see longMarking
-)
+// leastGCPercent bounds how much more often than by default the garbage collector runs.
+const leastGCPercent = 60
 
 // gcPercent returns the GOGC that allows as much garbage as the heap has live bytes outside a cache.
 // It has steps of ten, because each change stops the world.
 func gcPercent(live, cache int64) int {
-	least := int64(leastGCPercent)
-	if live-cache > longMarking && live-cache < ampleGarbage {
-		least = leastLongGCPercent
-	}
-	return int(max(least, 100-10*cache/max(live, 1)*10))
+	return int(max(leastGCPercent, 100-10*cache/max(live, 1)*10))
 }
 
 // longMarking is the size of the live heap, without the block cache, above which marking it delays requests.
 const longMarking = 128 << 20
-
-// ampleGarbage between two collections makes them rare enough without leastLongGCPercent.
-const ampleGarbage = 448 << 20
 
 // tuneCollector keeps Pebble's block cache from costing twice its size. Without cgo it is on the heap, where
 // the collector would allow as much garbage again, although blocks have no pointers to scan. GOGC has priority.
@@ -41,6 +31,7 @@ func tuneCollector(blockCache func() int64) (stop func() error) {
 	discount, onHeap := os.Getenv("GOGC") == "", !hasCgo()
 	checks.Go(func() {
 		heap, check := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, time.Tick(2*time.Second)
+		var live, blocks int64
 		for percent := 100; ; {
 			select {
 			case <-check:
@@ -48,10 +39,11 @@ func tuneCollector(blockCache func() int64) (stop func() error) {
 				return
 			}
 			metrics.Read(heap)
-			live, blocks := int64(heap[0].Value.Uint64()), int64(0)
-			if onHeap {
+			marked := int64(heap[0].Value.Uint64())
+			if onHeap && marked != live { // the live heap is that of the last collection, and lacks later blocks
 				blocks = blockCache()
 			}
+			live = marked
 			background.Adjust(live-blocks > longMarking)
 			if next := gcPercent(live, blocks); discount && next != percent {
 				percent = next

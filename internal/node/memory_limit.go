@@ -21,7 +21,7 @@ const (
 	// minCaches is the least value of --memory.
 	minCaches = 8 << 20
 	// ampleCaches is the largest default of --memory. It holds what 10,000 people read.
-	ampleCaches = 512 << 20
+	ampleCaches = 416 << 20
 )
 
 // memoryLimit is the most memory that the process may use.

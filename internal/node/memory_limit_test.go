@@ -26,10 +26,10 @@ func TestMemoryLimit(t *testing.T) {
 		wantLog                   string
 	}{
 		{name: "nothing known", wantSoftLimit: math.MaxInt64 / mib, wantCaches: 256},
-		{name: "large machine", machine: 16384, wantSoftLimit: 14486, wantCaches: 512},
+		{name: "large machine", machine: 16384, wantSoftLimit: 14486, wantCaches: 416},
 		{name: "large machine with --memory", machine: 16384, memory: 256, wantSoftLimit: 14486, wantCaches: 256},
-		{name: "large GOMEMLIMIT", machine: 16384, goMemLimit: 3072, wantSoftLimit: 3072, wantCaches: 384},
-		{name: "container of 4 GiB", machine: 16384, cgroup: 4096, wantSoftLimit: 3657, wantCaches: 512},
+		{name: "large GOMEMLIMIT", machine: 16384, goMemLimit: 3072, wantSoftLimit: 3072, wantCaches: 416},
+		{name: "container of 4 GiB", machine: 16384, cgroup: 4096, wantSoftLimit: 3657, wantCaches: 416},
 		{name: "small machine", machine: 512, wantSoftLimit: 316, wantCaches: 122, wantLog: "limit=512MiB source=machine memory=122MiB"},
 		{name: "small container", machine: 16384, cgroup: 256, wantSoftLimit: 201, wantCaches: 64, wantLog: "limit=256MiB source=cgroup memory=64MiB"},
 		{name: "container of 1 GiB", machine: 16384, cgroup: 1024, wantSoftLimit: 892, wantCaches: 256},
@@ -40,7 +40,7 @@ func TestMemoryLimit(t *testing.T) {
 		{name: "GOMEMLIMIT above the container", cgroup: 256, goMemLimit: 1024, wantSoftLimit: 1024, wantCaches: 76, wantLog: "WARN msg=\"GOMEMLIMIT is above"},
 		{name: "--memory that fits", cgroup: 256, memory: 80, wantSoftLimit: 201, wantCaches: 80},
 		{name: "--memory that does not fit", cgroup: 256, memory: 256, wantSoftLimit: 201, wantCaches: 256, wantLog: "WARN msg=\"--memory does not fit"},
-		{name: "no cgroups", machine: 16384, cgroupErr: memlimit.ErrCgroupsNotSupported, wantSoftLimit: 14486, wantCaches: 512},
+		{name: "no cgroups", machine: 16384, cgroupErr: memlimit.ErrCgroupsNotSupported, wantSoftLimit: 14486, wantCaches: 416},
 		{name: "unreadable cgroup", machine: 512, cgroupErr: errors.New("unreadable"), wantSoftLimit: 316, wantCaches: 122, wantLog: "WARN msg=\"cannot read"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

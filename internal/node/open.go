@@ -178,7 +178,8 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 // answerMemory returns the share of --memory for the API's response cache. The store has the rest,
 // including all that a large machine adds to the default.
 func answerMemory(c config.Config) int64 {
-	return max(min(c.Memory, ampleCaches/2), c.Memory-ampleCaches/2) / 8
+	const usual = 256 << 20 // the default on a smaller machine
+	return max(min(c.Memory, usual), c.Memory-(ampleCaches-usual)) / 8
 }
 
 // openEngine opens the engine, the cluster, and the control socket that serves both.

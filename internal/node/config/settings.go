@@ -54,7 +54,7 @@ var Settings = []setting{
 	{Name: "data", Value: "DIR", Fallback: "./klatch-data",
 		Usage: "the data directory, created if missing",
 		Set:   func(c *Config, text string) error { c.Data = text; return nil }},
-	{Name: "memory", Shape: sizeShape, Value: "SIZE", Derived: "up to 512MiB, by the memory limit",
+	{Name: "memory", Shape: sizeShape, Value: "SIZE", Derived: "up to 416MiB, by the memory limit",
 		Usage: "total size of all caches",
 		Set:   func(c *Config, text string) (err error) { c.Memory, err = parseSize(text); return err }},
 	{Name: "registration", Live: true, Value: "WHO", Derived: "invite; open for direct requests to a loopback --addr without --public-url",
