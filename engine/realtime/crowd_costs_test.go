@@ -27,10 +27,7 @@ var growingReads = map[string]string{
 	"POST /api/v1/admin/rooms/{room}/members/all":          "it adds every account",
 	"GET /api/v1/rooms/{room}/namesakes":                   "the first request builds the index of names, which all members share",
 	"GET /api/v1/admin/overview":                           "the first request counts the accounts, and all administrators share that",
-	"GET /api/v1/me/export":                                "it scans everybody's reactions, and has a limit of its own",
-	"GET /api/v1/admin/users/{user}/export":                "it scans everybody's reactions",
-	"POST /api/v1/admin/newcomers/purge":                   "likewise",
-	"POST /api/v1/admin/bans/purge":                        "likewise",
+	"GET /api/v1/me/export":                                "it scans everybody's votes, and has a limit of its own",
 }
 
 // crowdFrames are the only frames that an ordinary member can cause for a whole room at once.
