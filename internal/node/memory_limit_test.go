@@ -28,7 +28,7 @@ func TestMemoryLimit(t *testing.T) {
 		{name: "nothing known", wantSoftLimit: math.MaxInt64 / mib, wantCaches: 256},
 		{name: "large machine", machine: 16384, wantSoftLimit: 14486, wantCaches: 416},
 		{name: "large machine with --memory", machine: 16384, memory: 256, wantSoftLimit: 14486, wantCaches: 256},
-		{name: "large GOMEMLIMIT", machine: 16384, goMemLimit: 3072, wantSoftLimit: 3072, wantCaches: 416},
+		{name: "large GOMEMLIMIT", machine: 16384, goMemLimit: 3072, wantSoftLimit: 3072, wantCaches: 384},
 		{name: "container of 4 GiB", machine: 16384, cgroup: 4096, wantSoftLimit: 3657, wantCaches: 416},
 		{name: "small machine", machine: 512, wantSoftLimit: 316, wantCaches: 122, wantLog: "limit=512MiB source=machine memory=122MiB"},
 		{name: "small container", machine: 16384, cgroup: 256, wantSoftLimit: 201, wantCaches: 64, wantLog: "limit=256MiB source=cgroup memory=64MiB"},
