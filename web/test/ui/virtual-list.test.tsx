@@ -20,6 +20,7 @@ beforeEach(() => {
   vi.stubGlobal("ResizeObserver", class { observe() {} disconnect() {} });
   vi.spyOn(HTMLElement.prototype, "getBoundingClientRect").mockImplementation(layOut);
   vi.spyOn(HTMLElement.prototype, "clientHeight", "get").mockReturnValue(viewHeight);
+  vi.spyOn(HTMLElement.prototype, "scrollHeight", "get").mockImplementation(() => Math.max(viewHeight, root.querySelector("ul")!.getBoundingClientRect().height));
   root = document.createElement("div");
   document.body.append(root);
 });
@@ -90,6 +91,14 @@ test("the focus stays on a row that is far out of view, and goes on from there",
   expect(document.activeElement?.textContent).toBe("row 4");
   await scroll(15_000);
   expect(texts()).not.toContain("row 3");
+});
+
+test("a drawing keeps a scroll whose event has not arrived", async () => {
+  await show({ keys: names(5000, 100) });
+  await scroll(2000);
+  view.scrollTop = 40_000;
+  await show({ keys: names(5100) });
+  expect(topOf("row 2100")).toBe(0);
 });
 
 test("rows that come above do not move what is looked at, and none is moved at the top", async () => {
