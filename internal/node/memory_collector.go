@@ -6,8 +6,6 @@ import (
 	"runtime/metrics"
 	"sync"
 	"time"
-
-	"github.com/klatch-chat/klatch/internal/lib/background"
 )
 
 // leastGCPercent bounds how much more often than by default the garbage collector runs.
@@ -19,12 +17,8 @@ func gcPercent(live, cache int64) int {
 	return int(max(leastGCPercent, 100-10*cache/max(live, 1)*10))
 }
 
-// longMarking is the size of the live heap, without the block cache, above which marking it delays requests.
-const longMarking = 128 << 20
-
 // tuneCollector keeps Pebble's block cache from costing twice its size. Without cgo it is on the heap, where
 // the collector would allow as much garbage again, although blocks have no pointers to scan. GOGC has priority.
-// It also keeps a long collection from running on the processors of background work.
 func tuneCollector(blockCache func() int64) (stop func() error) {
 	done := make(chan struct{})
 	var checks sync.WaitGroup
@@ -44,7 +38,6 @@ func tuneCollector(blockCache func() int64) (stop func() error) {
 				blocks = blockCache()
 			}
 			live = marked
-			background.Adjust(live-blocks > longMarking)
 			if next := gcPercent(live, blocks); discount && next != percent {
 				percent = next
 				debug.SetGCPercent(percent)

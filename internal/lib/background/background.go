@@ -2,22 +2,22 @@
 //
 // Go's scheduler has no priorities, so a background goroutine gets a thread of its own, which the
 // kernel ranks below the others. While the kernel holds that thread back it still occupies one of
-// GOMAXPROCS, so Enable adds some, which Adjust may remove while they are idle. Without Enable, as in
-// programs that embed klatch, nothing changes.
+// GOMAXPROCS, so Enable adds some. Without Enable, as in programs
+// that embed klatch, nothing changes.
 //
 // # Rejected alternatives
 //
 // SCHED_IDLE gives such a thread almost no CPU on a busy machine, and others wait for it when it holds
 // a lock or the garbage collector stops the world. A low priority without more GOMAXPROCS makes
 // latency worse. Pauses between slices of work need a hook in every loop, Pebble's too, and waste
-// idle CPU.
+// idle CPU. Removing the added processors while no background work runs: requests then wait for the garbage
+// collector and for each other when a crowd connects.
 package background
 
 import (
 	"runtime"
 	"sync"
 	"sync/atomic"
-	"time"
 )
 
 const (
@@ -40,7 +40,6 @@ func Enable() {
 	lowered := make(chan bool)
 	go func() { lowered <- lower() }()
 	if <-lowered {
-		extra.threads = map[int]time.Duration{}
 		foreground.Store(int64(runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + threads)))
 	}
 }
@@ -48,8 +47,6 @@ func Enable() {
 // Enter lowers the priority of the calling goroutine until it ends. Goroutines that it starts do not inherit that.
 func Enter() {
 	if enabled() {
-		runtime.LockOSThread()
-		entered(threadID()) // first, so that no slow thread stops the world
 		lower()
 	}
 }

@@ -3,7 +3,6 @@ package background
 import (
 	"runtime"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -51,31 +50,4 @@ func TestOnlyTheCallerIsLowered(t *testing.T) {
 			t.Fatalf("niceness %d in the background, %d in its child and %d here; normal is %d", own, child, currentNice(t), normal)
 		}
 	}
-}
-
-func TestProcessorsFollowBackgroundWork(t *testing.T) {
-	if !enabled() {
-		t.Skip("this system does not allow setpriority")
-	}
-	check := func(when string, added int) {
-		if got := runtime.GOMAXPROCS(0); got != processors+added || Processors() != processors {
-			t.Errorf("%s: %d of %d processors are for requests, want %d and %d more", when, Processors(), got, processors, added)
-		}
-	}
-	afterAnHour := func(remove bool) { extra.at = time.Now().Add(-time.Hour); Adjust(remove) }
-	afterAnHour(true)
-	afterAnHour(true)
-	check("without work", 0)
-	Run(func() {
-		check("in a new thread", threads)
-		afterAnHour(true)
-		check("after its start", threads)
-		afterAnHour(true)
-		check("while it is idle", 0)
-		extra.threads[threadID()] -= 30 * time.Minute
-		afterAnHour(true)
-		check("while it is busy", threads)
-	})
-	afterAnHour(false)
-	check("with a small heap", threads)
 }
