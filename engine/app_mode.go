@@ -54,7 +54,7 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 			return ErrArchived
 		}
 		return e.May(e.store, who, PermitDeleteOwn) // a room's moderators are users of the app too
-	case a == ActPost || a == ActReact || a == ActEditOwn:
+	case a == ActPost || a == ActReply || a == ActReact || a == ActEditOwn:
 		return e.mayContactInApp(who, r)
 	case a == ActLeave && r.Direct:
 	case a == ActLeave || a == ActRename || a == ActHide || a == ActOpen || a == ActInvite || a == ActPromote || a == ActRemove || a == ActDeleteRoom:

@@ -132,6 +132,8 @@ func missingReference(s Store, ev *Event) (ID, error) {
 		message = p.Message
 	case *Reacted:
 		message = p.Message
+	case *RecordSet:
+		message = p.Message
 	}
 	if message.IsZero() {
 		return ID{}, nil

@@ -15,7 +15,7 @@
 //   - Sending events to live sessions: hub, notice.
 //   - Opening a session, and sending what it missed: session, resume, cursor.
 //   - Posting and changing messages: messages_post, messages_nonce, messages_hook, messages_system,
-//     messages_edit, messages_reactions, stream.
+//     messages_records, messages_edit, messages_reactions, stream.
 //   - Reading history: messages_read, messages_cached, messages_page, messages_outline.
 //   - What belongs to a message: threads, mentions, tally, files, app_data.
 //   - What a user has read, and what concerns them: markers, concern.

@@ -47,6 +47,11 @@ func (e *Engine) WouldMention(author *Identity, room ID, body string) bool {
 	return err == nil && (m.everyone || len(m.users) > 0)
 }
 
+// Mentions returns the members whom a new post with a body would mention, within its author's limit.
+func (e *Engine) Mentions(author *Identity, room ID, body string) (users []ID, everyone bool, err error) {
+	return e.postedMentions(author, room, body)
+}
+
 // namedMembers returns the members of a room who have some names.
 func (e *Engine) namedMembers(room ID, names []string, possible map[string]bool, kept map[string]ID) ([]ID, error) {
 	var users []ID

@@ -29,17 +29,23 @@ func (e *Engine) MentionLimit(who *Identity, room ID) (int, error) {
 	if who.User == SystemUserID {
 		return 0, nil
 	}
-	permitted, err := e.Has(e.store, who, PermitNotifyMany)
-	if err != nil || permitted {
-		return 0, err
-	}
 	r, err := e.store.Room(room)
 	if err != nil || r.Direct {
+		return 0, err
+	}
+	permitted, err := e.Has(e.store, who, PermitNotifyMany)
+	if err != nil || permitted && !r.ThreadReplies {
 		return 0, err
 	}
 	role, err := e.store.Role(room, who.User)
 	if err != nil {
 		return 0, err
+	}
+	if permitted { // a member's reply must not become an announcement
+		trusted, err := e.Trusted(who, role)
+		if err != nil || trusted {
+			return 0, err
+		}
 	}
 	least, err := ChosenRank(e.store, PermitNotifyMany)
 	if err != nil {

@@ -35,6 +35,11 @@ func (e *Engine) editable(who *Identity, room, id ID) (Message, error) {
 	if err != nil {
 		return m, err
 	}
+	if r.ThreadReplies && !m.ThreadOnly { // that rule lets members edit only what they could post
+		if _, _, err := e.Enter(who, room, ActPost); err != nil {
+			return m, err
+		}
+	}
 	return m, e.acceptsPost(who.User, r)
 }
 
@@ -88,6 +93,9 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 			return err
 		}
 		if err := mentions.limitEdit(b, m.Room, edit); err != nil {
+			return err
+		}
+		if err := e.recordEdit(b, old, edit.Body); err != nil {
 			return err
 		}
 		return b.edit(old, edit)

@@ -71,6 +71,7 @@ type post struct {
 	slow    time.Duration // how long its author must wait between posts
 	pace    *Pace         // nil unless its author is a newcomer
 	begun   time.Time     // zero: it is not measured
+	records []PostRecords
 }
 
 // post checks a message, and queues it for the committer.
@@ -111,6 +112,9 @@ func (e *Engine) admitPost(ctx context.Context, who *Identity, n NewMessage) (po
 			return post{}, errEventLine
 		}
 		p.slow = 0
+	}
+	if err := e.addPostRecords(who, n, &p); err != nil {
+		return post{}, err
 	}
 	if n.Unattended {
 		p.known = true
@@ -201,6 +205,11 @@ func (e *Engine) appendPost(b *Batch, p post) error {
 			return err
 		}
 	}
+	for _, store := range p.records {
+		if err := store(b, ev); err != nil {
+			return err
+		}
+	}
 	if ev.Payload.(*Posted).Stream {
 		if err := openStreams.SetIn(b, streamsOwner, ev.ID().String(), ev.Room); err != nil {
 			return err
@@ -226,7 +235,11 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (post, error) {
 	if err != nil {
 		return post{}, err
 	}
-	room, role, err := e.Enter(who, n.Room, ActPost)
+	act := ActPost
+	if n.ThreadOnly && !n.Stream {
+		act = ActReply
+	}
+	room, role, err := e.Enter(who, n.Room, act)
 	if err != nil {
 		return post{}, err
 	}

@@ -80,6 +80,28 @@ func (e *Engine) Reactors(who *Identity, room, id ID) ([]Reactors, error) {
 	return all, nil
 }
 
+// ReactorsAfter lists at most n users who have reacted to a message with an emoji, in order, after an ID. It leaves
+// out those whom the caller blocks.
+func (e *Engine) ReactorsAfter(who *Identity, room, id ID, emoji string, after ID, n int) ([]ID, error) {
+	m, err := e.Message(who, room, id)
+	if err != nil {
+		return nil, err
+	}
+	i := reactionIndex(m.Reactions, emoji)
+	if i < 0 {
+		return nil, nil
+	}
+	blocked, err := e.BlocksOf(who.User)
+	if err != nil {
+		return nil, err
+	}
+	t, err := e.reactionTally(room, id)
+	if err != nil {
+		return nil, err
+	}
+	return t.List(m.Reactions[i].Emoji, after, n, blocked.Has), nil
+}
+
 // addReactor adds a user to the emoji that they reacted with.
 func (e *Engine) addReactor(all []Reactors, m Message, id ID) error {
 	user, err := e.store.User(id)

@@ -42,6 +42,9 @@ func (e *Engine) PostSystem(ctx context.Context, who *Identity, n NewMessage) (M
 		return Message{}, Receipt{}, err
 	}
 	p := post{event: ev, known: true, direct: room.Direct, repeats: repeats}
+	if err := e.addPostRecords(&Identity{User: SystemUserID}, n, &p); err != nil {
+		return Message{}, Receipt{}, err
+	}
 	if n.Stream {
 		p.streams = streamsPerBot
 	}

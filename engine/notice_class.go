@@ -1,5 +1,7 @@
 package engine
 
+import "strings"
+
 // NoticeClass says when a watching session (hub_watch.go) receives a notice. Other sessions receive every
 // notice at once, and so does the user who caused it.
 type NoticeClass uint8
@@ -12,7 +14,7 @@ const (
 	Passing
 	// Folded notices arrive as the latest state of their subject in rooms of more than PresenceLimit members
 	// (hub_fold.go), and at once in others. The subject of a record is its message and its type. If its key
-	// is the ID of a user, that user has caused it.
+	// begins with the ID of a user, that user has caused it.
 	Folded
 )
 
@@ -38,10 +40,16 @@ type ReactionTotal struct {
 // actorOf returns the user who receives an event's notice at once, whatever its class; zero if there is none.
 func actorOf(ev *Event) ID {
 	if p, ok := ev.Payload.(*RecordSet); ok {
-		id, _ := ParseID(p.Key) // any other key names nobody
-		return id
+		return userOfKey(p.Key)
 	}
 	return ev.User
+}
+
+// userOfKey returns the ID with which a record's key begins; zero if there is none.
+func userOfKey(key string) ID {
+	first, _, _ := strings.Cut(key, "/")
+	id, _ := ParseID(first)
+	return id
 }
 
 // subjectOf returns what a reaction or a record changes.

@@ -9,6 +9,7 @@ const (
 	ActJoin
 	ActLeave
 	ActPost
+	ActReply // post a reply that only its thread shows
 	ActReact
 	ActSignal // typing, read markers, signals
 	ActEditOwn
@@ -44,6 +45,7 @@ var permissions = map[action]rule{
 	ActJoin:         {RoleMember, true, RankModerator, false, false},
 	ActLeave:        {RoleMember, false, noRank, true, true},
 	ActPost:         {RoleMember, false, noRank, true, false},
+	ActReply:        {RoleMember, false, noRank, true, false},
 	ActReact:        {RoleMember, false, noRank, true, false},
 	ActSignal:       {RoleMember, false, noRank, true, true},
 	ActEditOwn:      {RoleMember, false, noRank, true, false},
@@ -82,7 +84,7 @@ func allowRole(a action, r Room, role Role, rank Rank) error {
 	} else if (p.stranger && role == RoleNone) || rank >= p.rank {
 		return nil
 	}
-	if role == RoleNone && a == ActPost {
+	if role == RoleNone && (a == ActPost || a == ActReply) {
 		return errNotMember
 	}
 	if role == RoleNone || role < p.role || (r.Direct && !p.direct) {
@@ -184,6 +186,7 @@ type Right int
 const (
 	RightRead     = Right(ActRead)
 	RightPost     = Right(ActPost)         // members, unless their partner in a direct room blocks them
+	RightReply    = Right(ActReply)        // the same, and members of an announcement room that allows replies
 	RightModerate = Right(ActModerate)     // moderators, owners and, in public rooms, the server's staff
 	RightDelete   = Right(ActDeleteOthers) // the same people, to delete messages of others
 	RightChange   = Right(ActRename)       // the same people, but in app mode only administrators
@@ -210,7 +213,7 @@ func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
 
 func (v *visit) authorize(right Right) (Room, error) {
 	r, _, err := v.enter(action(right))
-	if err == nil && (right == RightPost || right == Right(ActEditOwn) || right == Right(ActReact)) {
+	if err == nil && (right == RightPost || right == RightReply || right == Right(ActEditOwn) || right == Right(ActReact)) {
 		err = v.engine.acceptsPost(v.who.User, r)
 	}
 	return r, err

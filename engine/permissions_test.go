@@ -25,6 +25,7 @@ func TestPermissions(t *testing.T) {
 		{ActJoin, [8]int{ok, ok, ok, ok, ok, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{ActLeave, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
 		{ActPost, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActReply, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
 		{ActReact, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
 		{ActSignal, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
 		{ActEditOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
@@ -67,8 +68,8 @@ func TestPermissions(t *testing.T) {
 	if err := allow(ActPost, public, RoleNone, RankMember); !errors.Is(err, ErrForbidden) || !strings.Contains(err.Error(), "join") {
 		t.Errorf("a stranger's post is refused without the remedy: %v", err)
 	}
-	if len(permissions) != 17 {
-		t.Errorf("the table has %d actions, this test 17", len(permissions))
+	if len(permissions) != 18 {
+		t.Errorf("the table has %d actions, this test 18", len(permissions))
 	}
 }
 

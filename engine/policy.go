@@ -33,6 +33,7 @@ const (
 	PermitUpload      Permission = "upload"      // files for messages; not avatars
 	PermitStartDirect Permission = "start_direct"
 	PermitNotifyMany  Permission = "notify_many" // see MentionLimit
+	PermitSendUrgent  Permission = "send_urgent" // ask for an answer with a message that repeats
 	PermitEditOwn     Permission = "edit_own"
 	PermitDeleteOwn   Permission = "delete_own"
 
@@ -126,6 +127,9 @@ var policy = []policyRow{{
 }, {
 	permission: PermitNotifyMany, action: "notify many people", initial: ForAllButNewcomers, choices: fromGuests,
 	records: Settings, key: "mention_everyone", released: map[LeastRank]string{ForModerators: "moderators"},
+}, {
+	permission: PermitSendUrgent, action: "send urgent messages", initial: ForMembers, choices: fromMembers,
+	records: Settings, key: "send_urgent", backendOnly: true,
 }, {
 	permission: PermitEditOwn, action: "edit messages", initial: ForGuests, choices: fromGuests,
 	records: Settings, key: "edit_own", appDisable: "edits",

@@ -50,7 +50,7 @@ func (e *Engine) May(in Reader, who *Identity, p Permission) error {
 // rankFor is RankOf, with the exceptions of a permission.
 func (e *Engine) rankFor(in Reader, who *Identity, u *User, p Permission) (Rank, error) {
 	rank, err := e.RankOf(in, who)
-	if err != nil || p != PermitNotifyMany {
+	if err != nil || p != PermitNotifyMany && p != PermitSendUrgent {
 		return rank, err
 	}
 	if u.Bot { // only administrators create bots

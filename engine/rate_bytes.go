@@ -27,6 +27,11 @@ func (e *Engine) chargePost(who *Identity, ev *Event) error {
 	return e.charge(who, e.userRate, jsondata.Size(m)/e.messageTokenBytes()+m.MentionCount/maxMentions)
 }
 
+// ChargeUserList takes the further tokens for storing a list of users, as chargePost does for mentions.
+func (e *Engine) ChargeUserList(who *Identity, users int) error {
+	return e.charge(who, e.userRate, users/maxMentions)
+}
+
 // chargeEdit is chargePost for a new body, which may be nil, and new data.
 func (e *Engine) chargeEdit(who *Identity, edit *Edited, data AppData) error {
 	return e.charge(who, e.userRate, jsondata.Size([]any{edit, string(data)})/e.messageTokenBytes())

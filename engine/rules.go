@@ -30,9 +30,10 @@ const (
 
 // The keys of RecordRoomRule.
 const (
-	RuleAny          = ""             // set with the first rule or ban, and never removed
-	RuleAnnouncement = "announcement" // 1: on
-	RuleSlowMode     = "slow_mode"    // seconds
+	RuleAny           = ""               // set with the first rule or ban, and never removed
+	RuleAnnouncement  = "announcement"   // 1: on
+	RuleThreadReplies = "thread_replies" // 1: on
+	RuleSlowMode      = "slow_mode"      // seconds
 )
 
 // RoomBanRecord says who has banned a user from a room.
@@ -58,7 +59,7 @@ var (
 
 // allowByRules applies a room's rules and the server's policy to an action that the table permits.
 func (e *Engine) allowByRules(who *Identity, a action, r Room, role Role) error {
-	writes := a == ActPost || a == ActEditOwn
+	needsTrust := a == ActPost || (a == ActReply || a == ActEditOwn) && !r.ThreadReplies
 	// A banned user is a member until evictBanned has run, if they joined on a node that lacked the ban.
 	if r.Moderated && (a == ActJoin || role != RoleNone && a != ActLeave && (a != ActRead || r.Private)) {
 		if err := RefuseBanned(e.store, r.ID, who.User, ErrRoomBan); err != nil {
@@ -68,7 +69,7 @@ func (e *Engine) allowByRules(who *Identity, a action, r Room, role Role) error 
 	if err := e.allowByPolicy(who, a); err != nil {
 		return err
 	}
-	if !writes || !r.Announcement {
+	if !needsTrust || !r.Announcement {
 		return nil
 	}
 	trusted, err := e.Trusted(who, role)

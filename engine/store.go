@@ -221,8 +221,8 @@ type Store interface {
 
 	// RecordsAfter lists at most limit records of an owner whose keys follow a given one, in order of key.
 	RecordsAfter(owner ID, typ, key string, limit int) ([]RecordSet, error)
-	// MessageRecords lists the records of one type that a message has, in order of key.
-	MessageRecords(room, message ID, typ string) ([]RecordSet, error)
+	// MessageRecords lists a message's records of one type whose keys have a prefix, in order of key.
+	MessageRecords(room, message ID, typ, keyPrefix string) ([]RecordSet, error)
 	// EachRecord calls fn for the records of a user, or of a room and its messages, whose type is wanted
 	// and whose key has a prefix. With a zero owner it covers all owners, the server first.
 	EachRecord(ctx context.Context, owner ID, keyPrefix string, wanted func(typ string) bool, fn func(owner ID, r *RecordSet) error) error

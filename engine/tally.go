@@ -23,7 +23,7 @@ const (
 	choiceBytes   = 96
 )
 
-// Tally lists the users of each choice. Its methods leave out blocked users, and never wait for the store.
+// Tally lists the users of each choice. Its methods never wait for the store.
 type Tally struct {
 	reading sync.Mutex // held by the one reader who brings it up to date
 
@@ -35,7 +35,7 @@ type Tally struct {
 	size    int
 }
 
-// Count returns how many users have made a choice.
+// Count returns how many users have made a choice, without blocked ones.
 func (t *Tally) Count(choice string, blocked BlockSet) int {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -49,15 +49,19 @@ func (t *Tally) Has(choice string, user ID) bool {
 	return BlockSet(t.users[choice]).Has(user)
 }
 
-// First returns at most n users of a choice, in order of ID.
-func (t *Tally) First(choice string, n int, blocked BlockSet) (users []ID) {
+// List returns at most n users of a choice that follow an ID, in order. It leaves out those for whom skip is true.
+func (t *Tally) List(choice string, after ID, n int, skip func(ID) bool) (users []ID) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	for _, id := range t.users[choice] {
+	start, found := slices.BinarySearchFunc(t.users[choice], after, ID.Compare)
+	if found {
+		start++
+	}
+	for _, id := range t.users[choice][start:] {
 		if len(users) == n {
 			break
 		}
-		if !blocked.Has(id) {
+		if !skip(id) {
 			users = append(users, id)
 		}
 	}
@@ -235,37 +239,64 @@ func (e *Engine) reactionTally(room, message ID) (*Tally, error) {
 	})
 }
 
-// TallyOf returns the tally of those records of a message whose keys are IDs of users. choices returns
-// what a value counts for, each once; all calls for one type must pass the same function.
+// TallyOf returns the tally of those records of a message whose keys begin with the ID of a user. A user may have
+// several. choices returns what a value counts for; all calls for one type must pass the same function.
 func TallyOf[T any](e *Engine, t RecordType[T], of RecordOwner, choices func(T) []string) (*Tally, error) {
+	read := func(keyPrefix string) (map[string][]ID, error) {
+		stored, err := e.store.MessageRecords(of.Room, of.Message, t.Name, keyPrefix)
+		if err != nil {
+			return nil, err
+		}
+		users := map[string][]ID{}
+		decoded := map[string][]string{} // a crowd has few different values
+		for _, r := range stored {
+			user := userOfKey(r.Key)
+			if user.IsZero() {
+				continue
+			}
+			if _, ok := decoded[r.Value]; !ok {
+				value, _, err := t.Decode(nil, &r)
+				if err != nil {
+					return nil, err
+				}
+				decoded[r.Value] = choices(value)
+			}
+			for _, choice := range decoded[r.Value] {
+				if list := users[choice]; len(list) == 0 || list[len(list)-1] != user {
+					users[choice] = append(list, user)
+				}
+			}
+		}
+		return users, nil
+	}
+	return e.tallies.get(tallyKey{MessageRef{of.Room, of.Message}, t.Name}, tallySource{
+		all: func() (map[string][]ID, error) { return read("") },
+		of: func(user ID) ([]string, error) {
+			own, err := read(user.String())
+			return slices.Collect(maps.Keys(own)), err
+		},
+	})
+}
+
+// TallyOfList returns a list of users that a message keeps in some records, as the users of the empty choice. The
+// list must be in order, and complete: the tally does not follow changes.
+func TallyOfList(e *Engine, t RecordType[[]ID], of RecordOwner) (*Tally, error) {
 	return e.tallies.get(tallyKey{MessageRef{of.Room, of.Message}, t.Name}, tallySource{
 		all: func() (map[string][]ID, error) {
-			stored, err := e.store.MessageRecords(of.Room, of.Message, t.Name)
-			users, decoded := map[string][]ID{}, map[string][]string{} // a crowd has few different values
-			for _, r := range stored {
-				user, invalid := ParseID(r.Key)
-				if invalid != nil {
-					continue
-				}
-				if _, ok := decoded[r.Value]; !ok {
-					value, _, err := t.Decode(nil, &r)
-					if err != nil {
-						return nil, err
-					}
-					decoded[r.Value] = choices(value)
-				}
-				for _, choice := range decoded[r.Value] {
-					users[choice] = append(users[choice], user)
-				}
-			}
-			return users, err
-		},
-		of: func(user ID) ([]string, error) {
-			value, found, err := t.Get(e.store, of, user.String())
-			if !found {
+			stored, err := e.store.MessageRecords(of.Room, of.Message, t.Name, "")
+			if err != nil {
 				return nil, err
 			}
-			return choices(value), nil
+			var users []ID
+			for _, r := range stored {
+				chunk, _, err := t.Decode(nil, &r)
+				if err != nil {
+					return nil, err
+				}
+				users = append(users, chunk...)
+			}
+			return map[string][]ID{"": users}, nil
 		},
+		of: func(ID) ([]string, error) { return nil, nil },
 	})
 }

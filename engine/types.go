@@ -37,9 +37,10 @@ type Room struct {
 	Archived bool `json:"archived,omitempty" schema:"const=true"` // members can read and leave the room, but not write
 	Default  bool `json:"default,omitempty" schema:"const=true"`  // new accounts join it
 
-	Announcement bool `json:"announcement,omitempty" schema:"const=true"`             // only moderators, administrators and bots post
-	SlowMode     int  `json:"slow_mode_s,omitempty" schema:"minimum=1,maximum=21600"` // how many seconds a member must wait between posts
-	Moderated    bool `json:"-"`                                                      // it has or had a rule or a ban
+	Announcement  bool `json:"announcement,omitempty" schema:"const=true"`             // only moderators, administrators and bots post
+	ThreadReplies bool `json:"thread_replies,omitempty" schema:"const=true"`           // in an announcement room, members may post replies with thread_only
+	SlowMode      int  `json:"slow_mode_s,omitempty" schema:"minimum=1,maximum=21600"` // how many seconds a member must wait between posts
+	Moderated     bool `json:"-"`                                                      // it has or had a rule or a ban
 
 	// PublishedFrom is set if anybody can read the room on the web, at public/ROOM/ below the server's URL. Messages
 	// with a greater id may be there, at public/ROOM/messages/ID.

@@ -116,7 +116,7 @@ func (s *Store) contentOf(m message) (*engine.CopiedContent, error) {
 func (s *Store) recordValues(m *message, types []string) (map[string]map[string]string, error) {
 	values := map[string]map[string]string{}
 	for _, typ := range types {
-		records, err := s.MessageRecords(m.room, m.id, typ)
+		records, err := s.MessageRecords(m.room, m.id, typ, "")
 		if err != nil {
 			return nil, err
 		}

@@ -49,6 +49,7 @@ func readRoomRules(g getter, room *engine.Room) (err error) {
 	}
 	if room.Moderated = rule(engine.RuleAny) > 0; room.Moderated {
 		room.Announcement, room.SlowMode = rule(engine.RuleAnnouncement) > 0, rule(engine.RuleSlowMode)
+		room.ThreadReplies = room.Announcement && rule(engine.RuleThreadReplies) > 0
 	}
 	return err
 }

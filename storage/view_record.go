@@ -295,8 +295,8 @@ func (t *Tx) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 }
 
 // MessageRecords returns the records of one type that a message has, in order of key. Keys are UTF-8.
-func (s *Store) MessageRecords(room, message engine.ID, typ string) ([]engine.RecordSet, error) {
-	prefix := typ + beforeMessage + string(message[:])
+func (s *Store) MessageRecords(room, message engine.ID, typ, keyPrefix string) ([]engine.RecordSet, error) {
+	prefix := typ + beforeMessage + string(message[:]) + keyPrefix
 	return s.records(room, prefix, prefix+"\xff", nil)
 }
 

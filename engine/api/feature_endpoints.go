@@ -71,7 +71,7 @@ func (s *server) deliver(w http.ResponseWriter, r *http.Request, e *feature.Endp
 		return err
 	}
 	if len(body) <= smallBody {
-		return e.Serve(r.Context(), s.engine, object, r.Header, body)
+		return e.Serve(r.Context(), s.engine, object, feature.Delivery{Header: r.Header, Query: r.URL.Query(), Body: body})
 	}
 	select {
 	case s.largeBody <- struct{}{}:
@@ -83,7 +83,7 @@ func (s *server) deliver(w http.ResponseWriter, r *http.Request, e *feature.Endp
 	if err != nil {
 		return err
 	}
-	return e.Serve(r.Context(), s.engine, object, r.Header, body)
+	return e.Serve(r.Context(), s.engine, object, feature.Delivery{Header: r.Header, Query: r.URL.Query(), Body: body})
 }
 
 // admitToken returns the object of a request's token. The node catches up first, because another

@@ -40,7 +40,7 @@ func TestEndpointPostsAndHidesItsToken(t *testing.T) {
 	admin, ann := n.admin(t), n.user(t, "ann")
 	ann.room("cave", true)
 	hook := admin.webhook("cave")
-	const hello = `{"text":"hi","channel":"general","username":"Tool\u202e"}`
+	const hello = `{"text":"hi","channel":"#cave","username":"Tool\u202e"}`
 	for _, c := range []struct {
 		method, path, body string
 		status             int

@@ -37,7 +37,7 @@ var parameters = withFeatureParameters(map[string]parameter{
 var responseHeaders = []parameter{
 	{"Klatch-Position", "header", "type=string,minLength=1,required", "The state that has this write, for Klatch-After; also in the cookie klatch_after, whose name has the port of the URL"},
 	{"Klatch-Durability", "header", "type=string,enum=local|one|majority,required", "Where the write is stored, synced: on this node, on one peer too, or on more than half of all members"},
-	{unconfirmedKey, "header", "type=string,enum=true", "The change is stored, but has not reached more than half of the members in time: another node may still send the message as it was"},
+	{unconfirmedKey, "header", "type=string,enum=true", "The change is stored, but has not reached more than half of the members in time: another node may still send a scheduled message as it was, or have decided an ask without this answer"},
 	{unreachedKey, "header", "type=string,minLength=1", "The members of the cluster that have not confirmed this revocation, and may still allow what it ends: their IDs, for administrators with their addresses"},
 	{"ETag", "header", `type=string,pattern=^"[!-~]+"$,required`, "The strong validator of this response, for If-None-Match"},
 	{"X-Cache", "header", "type=string,enum=HIT|MISS|BYPASS,required", "Where the response is from: the cache, the store (and now in the cache), or the store past the cache"},

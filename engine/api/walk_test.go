@@ -71,6 +71,17 @@ func TestWalk(t *testing.T) {
 // administrator. After each it reads their lists again, so that these are not always empty.
 func walkFeatures(room, victim string, owner, admin caller) {
 	fill := strings.NewReplacer("{room}", room, "{user}", victim, "{id}", owner.postPoll(room))
+	ask := owner.postAsk(room)
+	pathOf := func(rt route) string {
+		switch {
+		case strings.HasSuffix(rt.Path, "/poll/remind"):
+			return fill.Replace(strings.Replace(rt.Path, "{id}", owner.postAsk(room), 1))
+		case strings.HasSuffix(rt.Path, "/poll/missing"):
+			return fill.Replace(strings.Replace(rt.Path, "{id}", ask, 1))
+		}
+		return fill.Replace(rt.Path)
+	}
+	owner.do("GET", "/rooms/"+room+"/messages/"+ask+"/reactions/%F0%9F%A4%A1", nil).want(200)
 	list := exampleRoutes()
 	for _, rt := range list {
 		who := owner
@@ -78,7 +89,7 @@ func walkFeatures(room, victim string, owner, admin caller) {
 			who = admin
 		}
 		var body any
-		path := fill.Replace(rt.Path)
+		path := pathOf(rt)
 		for _, op := range features.ByExample() {
 			if (op.ID == rt.ID || rt.AdminOnly() && op.AdminPath() == rt.Path && op.Method == rt.Method) && op.Input != nil {
 				body = fill.Replace(op.Example)
@@ -109,11 +120,20 @@ func walkFeatures(room, victim string, owner, admin caller) {
 		}
 		who.do(rt.Method, path, body).want(rt.status())
 		for _, get := range list {
+			if get.ID == "previewAsk" && who != owner { // it is for members
+				continue
+			}
 			if get.Method == "GET" && get.AdminOnly() == rt.AdminOnly() && !strings.Contains(fill.Replace(get.Path), "{") {
-				who.do("GET", fill.Replace(get.Path), nil).want(get.status())
+				who.do("GET", pathOf(get), nil).want(get.status())
 			}
 		}
 	}
+}
+
+func (c caller) postAsk(room string) (id string) {
+	var ask struct{ ID engine.ID }
+	c.do("POST", "/rooms/"+room+"/messages", `{"body":"@room please read","data":{"klatch":{"ask":{}}}}`).want(201).into(&ask)
+	return ask.ID.String()
 }
 
 func (c caller) postPoll(room string) (id string) {

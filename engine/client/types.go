@@ -31,10 +31,11 @@ type Room struct {
 	Title    string `json:"title"`   // what people call the room; empty: its name
 	Default  bool   `json:"default"` // new accounts join it
 
-	Announcement bool   `json:"announcement"` // only moderators, administrators and bots post
-	SlowMode     int    `json:"slow_mode_s"`  // seconds that a member must wait between posts
-	Avatar       string `json:"avatar"`       // like User.Avatar
-	Data         any    `json:"data"`         // what an app has attached, decoded
+	Announcement  bool   `json:"announcement"`   // only moderators, administrators and bots post
+	ThreadReplies bool   `json:"thread_replies"` // members may still reply in threads
+	SlowMode      int    `json:"slow_mode_s"`    // seconds that a member must wait between posts
+	Avatar        string `json:"avatar"`         // like User.Avatar
+	Data          any    `json:"data"`           // what an app has attached, decoded
 
 	// PublishedFrom is set if anybody can read the room on the web. Messages with a greater ID may be there.
 	PublishedFrom string `json:"published_from"`

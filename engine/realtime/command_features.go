@@ -18,6 +18,8 @@ type featureAck struct {
 	Result     any               `json:"result,omitempty" schema:"required"`
 	Position   string            `json:"position,omitempty" schema:"Position"`
 	Durability engine.Durability `json:"durability,omitempty"`
+	// Unconfirmed says that the write is stored, but that another node may have acted without it.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err error) {
@@ -40,7 +42,7 @@ func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err err
 	if err != nil {
 		return nil, err
 	}
-	ack := &featureAck{Type: typeAck, Ref: f.Ref, Result: output, Durability: call.Receipt.Durability}
+	ack := &featureAck{Type: typeAck, Ref: f.Ref, Result: output, Durability: call.Receipt.Durability, Unconfirmed: call.Unconfirmed}
 	if ack.Durability != "" {
 		ack.Position = call.Receipt.Cursor()
 	}

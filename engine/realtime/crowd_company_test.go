@@ -164,7 +164,7 @@ func (c *company) pollPath() string { return fmt.Sprintf("/rooms/%s/messages/%s"
 func (c *company) fillPoll() {
 	c.postPoll()
 	c.request(c.rest, c.author.token, "PUT", c.pollPath()+"/poll/vote", `{"options":[0]}`)
-	first := must(c.store.MessageRecords(c.room, c.poll, "message.poll"))[0]
+	first := must(c.store.MessageRecords(c.room, c.poll, "message.poll", ""))[0]
 	c.forAll(func(b *engine.Batch, p *crowdPage) error {
 		vote := first
 		vote.Key = p.ID.String()
@@ -228,6 +228,7 @@ func (c *company) chooseMessage(p permission) {
 		c.own = c.message
 	}
 	c.replyFor(p)
+	c.askFor(p)
 	c.botFor(p)
 }
 

@@ -27,11 +27,12 @@ var growingReads = map[string]string{
 	"POST /api/v1/admin/rooms/{room}/members/all":          "it adds every account",
 	"GET /api/v1/rooms/{room}/namesakes":                   "the first request builds the index of names, which all members share",
 	"GET /api/v1/admin/overview":                           "the first request counts the accounts, and all administrators share that",
+	"POST /api/v1/admin/rooms/{room}/asks":                 "an ask of the room stores who is in it, once",
 	"GET /api/v1/me/export":                                "it scans everybody's votes, and has a limit of its own",
 }
 
 // crowdFrames are the only frames that an ordinary member can cause for a whole room at once.
-var crowdFrames = strings.Fields(`message message_edited message_data delta message_deleted thread_updated signal`)
+var crowdFrames = strings.Fields(`message message_edited message_data delta message_deleted thread_updated signal ask_reminded`)
 
 const (
 	smallCompany = engine.PresenceLimit + 6

@@ -145,6 +145,7 @@ func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 		s.group(kind == "private")
 	}
 	s.replyFor(p)
+	s.askFor(p)
 	s.botFor(p)
 	if strings.HasSuffix(p.target, "/animation") {
 		s.operate("PUT", "/admin/link-previews", `{"enabled":true}`)
@@ -165,6 +166,20 @@ func (s *scene) replyFor(p permission) {
 		noError(s.t, err)
 		s.message = reply.ID
 	}
+}
+
+// askFor makes the scene's message an ask, if the call needs one.
+func (s *scene) askFor(p permission) {
+	if !strings.HasSuffix(p.target, "/poll/missing") && !strings.HasSuffix(p.target, "remind") {
+		return
+	}
+	asker := s.author.who
+	if s.kind == "direct" && s.caller.Bot && s.isMember() { // a bot cannot be asked
+		asker = &engine.Identity{User: s.caller.ID}
+	}
+	ask, _, err := s.engine.Post(testContext(s.t), asker, engine.NewMessage{Room: s.room, Body: "@room " + secret, Data: `{"klatch":{"ask":{}}}`})
+	noError(s.t, err)
+	s.message = ask.ID
 }
 
 func (p permission) needsBot() bool {

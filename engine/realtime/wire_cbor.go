@@ -136,6 +136,7 @@ type cborResult struct {
 type cborActivityAck struct {
 	activityAck
 	Items []cborActivityEntry `json:"items"`
+	Asks  []message           `json:"asks,omitempty"`
 }
 
 type cborActivityEntry struct {
@@ -181,6 +182,9 @@ func cborShape(notice any) any {
 		return ack
 	case *activityAck:
 		ack := &cborActivityAck{activityAck: *n, Items: make([]cborActivityEntry, len(n.Items))}
+		for _, m := range n.Asks {
+			ack.Asks = append(ack.Asks, cborMessage(m))
+		}
 		for i, entry := range n.Items {
 			if ack.Items[i] = (cborActivityEntry{ActivityEntry: entry, Message: cborMessage(entry.Message)}); entry.Root != nil {
 				ack.Items[i].Root = new(cborMessage(*entry.Root))

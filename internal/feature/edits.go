@@ -10,11 +10,15 @@ type EditCheck = func(e *engine.Engine, state engine.Reader, before, after engin
 // every post that has data, so it must be quick.
 type DataCheck = func(e *engine.Engine, author engine.ID, data string) error
 
-// CheckEdits makes an engine apply the CheckEdit and the CheckData of exactly these features.
+// CheckEdits makes an engine apply the CheckEdit, CheckData and Recorder of exactly these features.
 func CheckEdits(e *engine.Engine, features ...Feature) {
 	var checks []EditCheck
 	var dataChecks []DataCheck
+	var recorders []engine.MessageRecorder
 	for _, f := range features {
+		if f.Recorder != nil {
+			recorders = append(recorders, f.Recorder)
+		}
 		if f.CheckData != nil {
 			dataChecks = append(dataChecks, f.CheckData)
 		}
@@ -24,4 +28,5 @@ func CheckEdits(e *engine.Engine, features ...Feature) {
 	}
 	engine.Slot[[]EditCheck](e).Store(&checks)
 	engine.Slot[[]DataCheck](e).Store(&dataChecks)
+	engine.Slot[[]engine.MessageRecorder](e).Store(&recorders)
 }

@@ -3,6 +3,7 @@ package feature
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"regexp"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -22,7 +23,14 @@ type Endpoint struct {
 	Page string
 	// Find returns the object of a token. The error matches engine.ErrNotFound if there is none.
 	Find  func(e *engine.Engine, token string) (engine.ID, error)
-	Serve func(ctx context.Context, e *engine.Engine, object engine.ID, header http.Header, body []byte) error
+	Serve func(ctx context.Context, e *engine.Engine, object engine.ID, r Delivery) error
+}
+
+// Delivery is a request to an Endpoint.
+type Delivery struct {
+	Header http.Header
+	Query  url.Values
+	Body   []byte
 }
 
 // Throttle returns nil, or the error of an endpoint whose rate limit has refused a request. That has the status

@@ -51,6 +51,8 @@ type Feature struct {
 	CheckEdit EditCheck
 	// CheckData, if set, can refuse the data of a post or an edit, on every protocol.
 	CheckData DataCheck
+	// Recorder, if set, stores records together with a message that has data.
+	Recorder engine.MessageRecorder
 	// BeforeWithdrawal, if set, runs when users delete a single message, or many of their own.
 	BeforeWithdrawal WithdrawalHook
 }

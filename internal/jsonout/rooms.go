@@ -39,6 +39,7 @@ func openRoom(b []byte, r *engine.Room) ([]byte, error) {
 	b = Flag(b, `,"archived":`, r.Archived)
 	b = Flag(b, `,"default":`, r.Default)
 	b = Flag(b, `,"announcement":`, r.Announcement)
+	b = Flag(b, `,"thread_replies":`, r.ThreadReplies)
 	if r.SlowMode != 0 {
 		b = Number(b, `,"slow_mode_s":`, r.SlowMode)
 	}

@@ -47,6 +47,9 @@ var historySteps = []historyStep{
 	{(*history).postLongMessages, 1, quick},
 	{(*history).signalAny, 2, quick},
 
+	// history_asks_test.go
+	{(*history).askAndEdit, 1, quick},
+
 	// history_bots_test.go
 	{(*history).askBot, 1, quick},
 	{(*history).postEventLine, 1, quick},

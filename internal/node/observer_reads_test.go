@@ -30,6 +30,7 @@ var observedReads = withDeclaredReads(map[string][]string{
 	"listReplies":  {"/rooms/{room}/messages/{id}/replies", "/rooms/{room}/messages/{id}/replies?details=true"},
 	"getFile":      {"/messages/{id}/files/0/file.txt"},
 	"getPreview":   {"/messages/{id}/previews/0"},
+	"listReactors": {"/rooms/{room}/messages/{id}/reactions/%F0%9F%91%8D"},
 	"getUserData":  {"/users/{user}/data"},
 
 	"getPoll": {"/rooms/{room}/messages/{id}/poll"}, "getLinkPreview": {"/rooms/{room}/messages/{id}/link-preview"},

@@ -3,7 +3,6 @@ package digest
 import (
 	"context"
 	"crypto/subtle"
-	"net/http"
 	"regexp"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -81,7 +80,7 @@ func find(e *engine.Engine, token string) (engine.ID, error) {
 	return flipped(user), err
 }
 
-func unsubscribe(ctx context.Context, e *engine.Engine, object engine.ID, _ http.Header, _ []byte) error {
+func unsubscribe(ctx context.Context, e *engine.Engine, object engine.ID, _ feature.Delivery) error {
 	if err := feature.Throttle(e.Writes().Take(object)); err != nil {
 		return err
 	}

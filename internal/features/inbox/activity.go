@@ -21,6 +21,9 @@ type Activity struct {
 	// rooms, those with the newest replies.
 	Rooms []RoomActivity `json:"rooms"`
 	Users []engine.User  `json:"users,omitempty"` // who wrote the messages, each once
+	// Asks has messages that wait for the user's answer, read or not: urgent ones first, then the newest. Only the first
+	// page has them: at most 20, and fewer if they are long.
+	Asks []engine.Message `json:"asks,omitempty"`
 }
 
 // ActivityEntry is a message that mentions the user, or the newest reply of a thread that they follow.
@@ -101,8 +104,11 @@ func selectActivity(ctx context.Context, e *engine.Engine, index engine.Activity
 		a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[n-1].key[:]))
 	}
 	page := pageBudget{engine: e, who: who}
+	if err == nil && after == "" {
+		a.Asks, err = page.owedAsks(ctx)
+	}
 	for i := 0; err == nil && i < len(list.items); i++ {
-		if page.bytes >= activityPageBytes {
+		if i > 0 && page.bytes >= activityPageBytes {
 			a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[i-1].key[:]))
 			break
 		}

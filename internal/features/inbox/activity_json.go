@@ -13,6 +13,12 @@ func (a Activity) AppendJSON(b []byte) ([]byte, error) {
 	if len(a.Users) > 0 {
 		b = jsonout.List(append(b, `,"users":`...), a.Users, jsonout.User)
 	}
+	if len(a.Asks) > 0 {
+		b, err = jsonout.Messages(append(b, `,"asks":`...), a.Asks)
+		if err != nil {
+			return b, err
+		}
+	}
 	return append(b, '}'), nil
 }
 

@@ -247,7 +247,11 @@ func (it *item) check(e *engine.Engine, who *engine.Identity) (err error) {
 	case it.Kind == kindReminder:
 		return cmp.Or(engine.CheckText("body", it.body, 0, maxNote), it.checkSubject(e, who))
 	}
-	if _, err = e.Authorize(who, it.Room, engine.RightPost); err == nil && !it.Message.IsZero() {
+	right := engine.RightPost
+	if it.ThreadOnly {
+		right = engine.RightReply
+	}
+	if _, err = e.Authorize(who, it.Room, right); err == nil && !it.Message.IsZero() {
 		_, err = e.ThreadRoot(it.Room, it.Message, engine.ID{})
 	}
 	return err

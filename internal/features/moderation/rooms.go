@@ -29,6 +29,8 @@ var (
 type RulesChange struct {
 	// Announcement lets only moderators, administrators and bots post and edit. All members can react.
 	Announcement *bool `json:"announcement,omitempty" flag:"announcement" usage:"only moderators, administrators and bots post"`
+	// ThreadReplies lets the members of an announcement room post replies with thread_only, which mention at most 20 people.
+	ThreadReplies *bool `json:"thread_replies,omitempty" flag:"thread-replies" usage:"members may reply in the threads of an announcement room"`
 	// SlowMode is how many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait.
 	SlowMode *int `json:"slow_mode_s,omitempty" schema:"minimum=0,maximum=21600" flag:"slow-mode" usage:"the TIME that a member must wait between posts, at most 6h; 0: none"`
 	// MembersManage lets members who may post also add people, pin and set the topic. App mode ignores it.
@@ -41,6 +43,7 @@ type Rules struct {
 	SlowMode     int  `json:"slow_mode_s" schema:"minimum=0"`
 
 	MembersManage bool `json:"members_manage,omitempty"`
+	ThreadReplies bool `json:"thread_replies,omitempty"` // absent unless it is an announcement room
 }
 
 // Fields implements feature.Details.
@@ -48,6 +51,9 @@ func (r *Rules) Fields(string) []string {
 	fields := []string{"announcement", strconv.FormatBool(r.Announcement), "slow mode", (time.Duration(r.SlowMode) * time.Second).String()}
 	if r.MembersManage {
 		fields = append(fields, "members manage", "true")
+	}
+	if r.ThreadReplies {
+		fields = append(fields, "thread replies", "true")
 	}
 	return fields
 }
@@ -66,6 +72,12 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	if in.Announcement != nil {
 		rules[engine.RuleAnnouncement] = map[bool]int{true: 1}[*in.Announcement]
 	}
+	if in.ThreadReplies != nil {
+		if err := c.Engine.RequireLevel(engine.LevelV09); err != nil {
+			return Rules{}, err
+		}
+		rules[engine.RuleThreadReplies] = map[bool]int{true: 1}[*in.ThreadReplies]
+	}
 	if in.MembersManage != nil {
 		rules[rooms.RuleMembersManage] = map[bool]int{true: 1}[*in.MembersManage]
 	}
@@ -83,7 +95,7 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	}
 	room, err := c.Engine.Store().Room(c.Room)
 	manage, err2 := rooms.MembersManage(c.Engine, c.Room)
-	return Rules{room.Announcement, room.SlowMode, manage}, cmp.Or(err, err2)
+	return Rules{room.Announcement, room.SlowMode, manage, room.ThreadReplies}, cmp.Or(err, err2)
 }
 
 func setRule(u *engine.Update, room engine.ID, key string, value int) error {

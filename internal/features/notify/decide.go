@@ -13,6 +13,7 @@ type Reason string
 
 // The reasons. A user has the first that applies.
 const (
+	Urgent  Reason = "urgent" // an urgent ask, in a room in which they allow those
 	Mention Reason = "mention"
 	Reply   Reason = "reply"   // in a thread that they follow
 	Direct  Reason = "direct"  // any message of a direct room
@@ -21,6 +22,12 @@ const (
 
 // Decide returns why a message is owed to a user now, if it is. Whether it is postponed is another question.
 func (r *Rule) Decide(s *Subject, user engine.ID) (Reason, error) {
+	if s.Repeat {
+		return r.decideRepeat(s, user)
+	}
+	if s.isPaged(user) {
+		return "", nil
+	}
 	paused, err := r.isPaused(s, user)
 	if err != nil || paused {
 		return "", err

@@ -17,6 +17,9 @@
 // seen. An open connection counts for nothing: a forgotten tab has one too. A streamed message notifies
 // when it ends, also those who have read its start. Other edits do not notify.
 //
+// A reminder of an ask (package polls) is owed to those who have not answered, even if they have seen it. An
+// urgent one has no delay, and passes quiet hours, a pause, a mute and the level of users who allow that in its room.
+//
 // # Cost
 //
 // Rule.Candidates reads the members only for @room and in direct rooms. Otherwise it costs as much as

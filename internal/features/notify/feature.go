@@ -11,7 +11,7 @@ const roomNoticeSummary = "The user has changed a preference for a room, on any 
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "notify", Summary: "preferences for notifications", PersonalData: personalData, Start: feature.With(startService),
-	Records: lifecycle.List(activeAt, postponedAt, levels, mutes, favorites, settings, listeners, pauses),
+	Records: lifecycle.List(activeAt, postponedAt, levels, mutes, favorites, urgents, settings, listeners, pauses),
 	Operations: []feature.Operation{{
 		ID: "getPreferences", Access: feature.Account, Summary: "Get your notification settings, and your preferences for each room",
 		Method: "GET", Path: "/me/preferences", Frame: "preferences",
@@ -28,12 +28,15 @@ var Feature = feature.Feature{
 		ID: "setPause", Access: feature.Account, Pace: engine.PacePrivate, Summary: "Pause your notifications on all devices, or resume them",
 		Method: "PUT", Path: "/me/pause", Example: `{"duration_s":3600}`, Handler: feature.Handle(setPause),
 	}, {
-		ID: "changeRoomPreferences", Access: feature.Account, Pace: engine.PacePrivate, Summary: "Mute a room, set its level, or mark it as unread or as a favorite",
+		ID: "changeRoomPreferences", Access: feature.Account, Pace: engine.PacePrivate, Summary: "Mute a room, set its level, allow urgent messages, or mark it as unread or as a favorite",
 		Method: "PATCH", Path: "/rooms/{room}/preferences", Frame: "set_room_preferences",
 		Example: `{"level":"all"}`, Handler: feature.Handle(changeRoom),
 	}, {
 		ID: "getMessageNotification", Access: feature.Account, Summary: "Ask whether a message notifies you now, and why",
 		Method: "GET", Path: "/rooms/{room}/messages/{id}/notification", Handler: feature.Handle(notificationOf),
+	}, {
+		ID: "previewAsk", Access: feature.RoomWrite, Summary: "Count the people whom an ask would name, and list those whom quiet hours keep it from",
+		Method: "GET", Path: "/rooms/{room}/ask-preview", Params: previewParams, Costly: true, Handler: feature.Handle(previewAsk),
 	}, {
 		ID: "postponeNotifications", Access: feature.Account, Pace: engine.PacePrivate, Summary: "Say that a screen shows you the messages so far. Those that you do not read notify up to 150 seconds after they were posted",
 		Method: "POST", Path: "/me/postpone", Frame: "postpone",
@@ -50,5 +53,6 @@ var Feature = feature.Feature{
 		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
 		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
 		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, favorites, favoriteField.notice),
+		feature.Notify(engine.Prompt, roomNoticeType, roomNoticeSummary, urgents, urgentField.notice),
 	},
 }

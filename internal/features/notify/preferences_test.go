@@ -27,7 +27,7 @@ func TestPreferences(t *testing.T) {
 		s.done(changeRoom(bg, s.call(1, other), RoomPreferencesChange{Muted: new(true)}))
 		changed, err := changeRoom(bg, s.call(1, hall), RoomPreferencesChange{Muted: new(true)})
 		s.done(err)
-		expect(1, RoomPreferences{hall, levelAll, true, other, true}, RoomPreferences{Room: other, Muted: true})
+		expect(1, RoomPreferences{hall, levelAll, true, other, true, false}, RoomPreferences{Room: other, Muted: true})
 		expect(0)
 
 		before := s.Position()
@@ -49,7 +49,7 @@ func TestPreferences(t *testing.T) {
 		expect(1)
 		s.done(rooms.Join(bg, s.Engine, s.who(1), hall))
 		expect(1, changed)
-		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{new("default"), new(false), new(""), new(false)}))
+		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{new("default"), new(false), new(""), new(false), nil}))
 		expect(1)
 	})
 }

@@ -16,6 +16,7 @@ var (
 	levels    = engine.RecordType[string]{Name: "notify.level", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
 	mutes     = engine.RecordType[bool]{Name: "notify.muted", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
 	unreads   = engine.RoomMarks
+	urgents   = engine.RecordType[bool]{Name: "notify.urgent", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
 	favorites = engine.RecordType[bool]{Name: "notify.favorite", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true}
 )
 
@@ -27,6 +28,7 @@ type RoomPreferences struct {
 	// ReadUpTo says that the user has marked what follows it as unread. Read markers only move forward.
 	ReadUpTo engine.ID `json:"read_up_to,omitzero"`
 	Favorite bool      `json:"favorite,omitempty" schema:"const=true"` // the sidebar lists it first
+	Urgent   bool      `json:"urgent,omitempty" schema:"const=true"`   // urgent messages pass quiet hours, a pause, a mute and the level
 }
 
 // RoomPreferencesChange changes the fields that it has.
@@ -35,13 +37,14 @@ type RoomPreferencesChange struct {
 	Muted    *bool   `json:"muted,omitempty"`
 	ReadUpTo *string `json:"read_up_to,omitempty"` // an id; empty: no longer marked as unread
 	Favorite *bool   `json:"favorite,omitempty"`
+	Urgent   *bool   `json:"urgent,omitempty"`
 }
 
 // RoomPreferencesChanged reports one field of the user's preferences for a room. If that field is
 // absent, it has its default.
 type RoomPreferencesChanged struct {
 	Type  string `json:"type"` // room_preferences_changed
-	Field string `json:"field" schema:"enum=level|muted|read_up_to|favorite"`
+	Field string `json:"field" schema:"enum=level|muted|read_up_to|favorite|urgent"`
 	RoomPreferences
 }
 
@@ -63,6 +66,7 @@ var (
 	mutedField    = roomField[bool]{"muted", mutes, func(p *RoomPreferences) *bool { return &p.Muted }}
 	unreadField   = roomField[engine.ID]{"read_up_to", unreads, func(p *RoomPreferences) *engine.ID { return &p.ReadUpTo }}
 	favoriteField = roomField[bool]{"favorite", favorites, func(p *RoomPreferences) *bool { return &p.Favorite }}
+	urgentField   = roomField[bool]{"urgent", urgents, func(p *RoomPreferences) *bool { return &p.Urgent }}
 )
 
 const roomNoticeType = "room_preferences_changed"
@@ -136,7 +140,8 @@ func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferen
 	if p.Notifications.Level == "" && c.Engine.AppMode() { // clients do not know the mode
 		p.Notifications.Level = levelAll
 	}
-	if err = errors.Join(err, levelField.collect(c.Engine, user, rooms), mutedField.collect(c.Engine, user, rooms), unreadField.collect(c.Engine, user, rooms), favoriteField.collect(c.Engine, user, rooms)); err != nil {
+	if err = errors.Join(err, levelField.collect(c.Engine, user, rooms), mutedField.collect(c.Engine, user, rooms), unreadField.collect(c.Engine, user, rooms), favoriteField.collect(c.Engine, user, rooms),
+		urgentField.collect(c.Engine, user, rooms)); err != nil {
 		return p, err
 	}
 	for _, room := range slices.SortedFunc(maps.Keys(rooms), engine.ID.Compare) {
@@ -183,7 +188,7 @@ func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) 
 			return err
 		}
 		return errors.Join(levelField.change(u, user, &p, level), mutedField.change(u, user, &p, in.Muted), unreadField.change(u, user, &p, readUpTo),
-			favoriteField.change(u, user, &p, in.Favorite))
+			favoriteField.change(u, user, &p, in.Favorite), urgentField.change(u, user, &p, in.Urgent))
 	})
 	return p, err
 }

@@ -7,12 +7,13 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/later"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/text/eventline"
 )
 
-// Kinds lists the kinds of events that NewsOf accepts.
-var Kinds = []engine.Kind{engine.KindPosted, engine.KindEdited}
+// Kinds lists the kinds of events that Candidates accepts.
+var Kinds = []engine.Kind{engine.KindPosted, engine.KindEdited, engine.KindRecordSet}
 
 // News is a message that may notify.
 type News struct {
@@ -22,9 +23,14 @@ type News struct {
 	Thread     engine.ID // the root, if it is a reply
 	ThreadOnly bool
 	Call       bool // it is the line of a call
+	Repeat     bool // it is a reminder of an ask
+	Urgent     bool // of an urgent one
 
 	stream *streamEnd // nil unless it is the end of a stream
 }
+
+// IsPrompt reports whether news has its own notification, which waits for no reader and cannot be postponed.
+func (n News) IsPrompt() bool { return n.Call || n.Urgent }
 
 // streamEnd has the users whose marker had passed a streamed message when it ended. They have not read
 // its whole text, so for them the message counts from the event that ended it.
@@ -77,6 +83,9 @@ func (r *Rule) Delay() time.Duration { return r.delay }
 
 // Wait returns how long it is until Decide may be called. A node whose clock is ahead adds nothing.
 func (r *Rule) Wait(n News) time.Duration {
+	if n.Urgent {
+		return 0
+	}
 	return min(r.delay, time.Until(n.At.Std().Add(r.delay)))
 }
 
@@ -124,12 +133,18 @@ func (r *Rule) Candidates(ev *engine.Event) (n News, a Audience, err error) {
 		}
 		n.Call = eventline.Of(p.Body, p.Data) == "call"
 		m = engine.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Everyone: p.Everyone}
+		m.Data = p.AppData()
 		engine.SetMentions(&m, p.Mentions)
 	case *engine.Edited:
 		if n.Message = p.Message; p.End == "" {
 			return n, Audience{}, nil
 		}
 		m, err = r.engine.Store().Message(n.Room, n.Message, engine.ID{})
+	case *engine.RecordSet:
+		if !polls.IsReminder(p) {
+			return n, Audience{}, nil
+		}
+		return r.reminderCandidates(ev, p.Message)
 	default:
 		return n, Audience{}, nil
 	}
@@ -141,6 +156,9 @@ func (r *Rule) Candidates(ev *engine.Event) (n News, a Audience, err error) {
 	}
 	slices.SortFunc(a.Users, engine.ID.Compare)
 	a.Users = slices.DeleteFunc(slices.Compact(a.Users), func(id engine.ID) bool { return id == m.User || id.IsZero() })
+	if err == nil && polls.LooksLikeAsk(m) {
+		a.Users, err = r.withoutPaged(n, a.Users)
+	}
 	if err == nil && ev.Kind == engine.KindEdited {
 		n.stream, err = r.endOf(ev, &m, a.Users)
 	}
@@ -194,6 +212,8 @@ type Subject struct {
 
 	// Reminder ignores a pause that has ended: only seeing the message counts.
 	Reminder bool
+
+	ask *polls.AskState // nil for other messages
 }
 
 // Load reads the present state of news. It returns nil if the message or its room has been deleted.
@@ -206,6 +226,13 @@ func (r *Rule) Load(n News) (*Subject, error) {
 	if errors.Is(err, engine.ErrNotFound) || err == nil && s.Content.Deleted {
 		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+	s.ask, err = polls.AskOf(r.engine, s.Content)
+	if err != nil {
+		return nil, err
+	}
 	s.Content.Body = later.WithNote(store, s.Content)
-	return s, err
+	return s, nil
 }

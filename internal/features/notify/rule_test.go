@@ -70,7 +70,7 @@ func (s *site) lastEvent() (last *engine.Event) {
 	head := s.Position().Seq(s.Writer())
 	for entry, err := range s.Store().Events(s.Writer(), head-2, head) {
 		s.done(err)
-		if slices.Contains(Kinds, entry.Kind) {
+		if entry.Kind == engine.KindPosted || entry.Kind == engine.KindEdited {
 			last, err = entry.Load()
 			s.done(err)
 		}

@@ -21,8 +21,10 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 		Method: "PUT", Path: "/me/blocks/{blocked}", Params: blockParams, Names: true, Errors: feature.Conflict, Handler: feature.Handle(blocking(true))},
 	{ID: "unblock", Access: feature.Account, Pace: engine.PacePrivate, Summary: "Unblock a user or room",
 		Method: "DELETE", Path: "/me/blocks/{blocked}", Params: blockParams, Names: true, Handler: feature.Handle(blocking(false))},
-	{ID: "listReactions", Access: feature.RoomRead, Summary: "Who reacted to a message; all on one page",
+	{ID: "listReactions", Access: feature.RoomRead, Summary: "Who reacted to a message: up to 64 people, on one page",
 		Method: "GET", Path: "/rooms/{room}/messages/{id}/reactions", Handler: feature.Handle(listReactions)},
+	{ID: "listReactors", Access: feature.RoomRead, Summary: "Who reacted to a message with an emoji, in order of id",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/reactions/{emoji}", Params: emojiParams, Paged: true, Handler: feature.Handle(listReactors)},
 	{ID: "addReaction", Access: feature.RoomWrite, Pace: engine.PaceReactions, Summary: "React to a message",
 		Method: "PUT", Path: "/rooms/{room}/messages/{id}/reactions/{emoji}", Params: emojiParams, Errors: feature.Conflict, Handler: feature.Handle(reacting(true))},
 	{ID: "removeReaction", Access: feature.RoomWrite, Pace: engine.PaceFree, Summary: "Remove your reaction",
@@ -135,6 +137,21 @@ type reactionList feature.WholeList[engine.Reactors]
 
 func listReactions(_ context.Context, c *feature.Call, _ feature.None) (reactionList, error) {
 	return feature.All(c.Engine.Reactors(c.Who, c.Room, c.Message))
+}
+
+// reactorList is a page of the users who reacted with one emoji.
+type reactorList feature.List[engine.User]
+
+func listReactors(_ context.Context, c *feature.Call, _ feature.None) (reactorList, error) {
+	return feature.Page(c, func(after engine.ID, n int) ([]engine.User, engine.ID, error) {
+		ids, err := c.Engine.ReactorsAfter(c.Who, c.Room, c.Message, c.Path["emoji"], after, n+1)
+		if err != nil {
+			return nil, engine.ID{}, err
+		}
+		page, next := feature.PageOfIDs(ids, n)
+		users, err := c.Engine.UsersIn(c.Who, c.Room, page)
+		return users, next, err
+	})
 }
 
 func reacting(on bool) func(context.Context, *feature.Call, feature.None) (feature.None, error) {

@@ -73,7 +73,7 @@ func TestEachValueAdmitsItsRanks(t *testing.T) {
 	}
 
 	defaults := map[engine.Permission]string{
-		"create_rooms": "--mMA", "invite": "----A", "add_members": "--mMA", "upload": "gnmMA", "start_direct": "g-mMA", "notify_many": "g-mMA",
+		"create_rooms": "--mMA", "invite": "----A", "add_members": "--mMA", "upload": "gnmMA", "start_direct": "g-mMA", "notify_many": "g-mMA", "send_urgent": "--mMA",
 		"edit_own": "gnmMA", "delete_own": "gnmMA", "rename": "-nmMA", "choose_name": "gnmMA", "delete_account": "gnmMA", "delete_messages": "gnmMA",
 	}
 	values := map[engine.LeastRank]string{

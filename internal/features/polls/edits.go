@@ -42,6 +42,9 @@ func edit(ctx context.Context, c *feature.Call, in PollEdit) (none feature.None,
 	if err != nil || m.User != c.Who.User {
 		return none, engine.FirstError(err, engine.ErrForbidden)
 	}
+	if was.ask != nil {
+		return none, errEditOfAsk
+	}
 	body, err := in.body(was)
 	if err != nil || body == m.Body {
 		return none, err
@@ -107,6 +110,9 @@ var errFinal = &engine.Error{Code: engine.CodeConflict, Message: "the poll is cl
 // checkEdit keeps the results of a closed poll. An older release, or a node that had not learned of the
 // closing, may have accepted an edit. The votes are still stored then, so it permits the edit that brings them back.
 func checkEdit(e *engine.Engine, state engine.Reader, before, after engine.Message) error {
+	if err := checkAskEdit(e, state, before, after); err != nil {
+		return err
+	}
 	was, _ := ballotOf(before) // any other message has the empty version
 	now, _ := ballotOf(after)
 	if was.version == now.version {

@@ -1,4 +1,4 @@
-// Package polls lets the members of a room vote.
+// Package polls lets the members of a room vote, and asks named people for an answer (ask.go).
 //
 // A poll is an ordinary message: a question and a Markdown list, with the data {"klatch":{"poll":KIND}}
 // (ballot.go). So it passes the same rules and hooks as any post, search and notifications have its text,
@@ -39,34 +39,62 @@ const (
 
 // Feature is the feature.
 var Feature = feature.Feature{
-	Name: "poll", Summary: "polls: close one", PersonalData: personalData, CheckEdit: checkEdit,
-	Records: lifecycle.List(entries, wordings),
+	Name: "poll", Summary: "polls and asks: show who has answered, or close one", PersonalData: personalData,
+	CheckEdit: checkEdit, Recorder: askRecorder{}, Start: startRepeating,
+	Records: lifecycle.List(entries, wordings, askTerms, askedLists, answers, reminders, openAsks),
 	Operations: []feature.Operation{{
-		ID: "getPoll", Access: feature.RoomRead, Summary: "Get the results of a poll",
-		Method: "GET", Path: "/rooms/{room}/messages/{id}/poll", Handler: feature.Handle(results),
+		ID: "getPoll", Access: feature.RoomRead, Summary: "Get the results of a poll or an ask",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/poll", Params: []feature.Parameter{confirmedParam},
+		Command: "show", Handler: feature.Handle(show),
 	}, {
-		ID: "voteInPoll", Access: feature.RoomWrite, Pace: engine.PaceReactions, Summary: "Cast, change or withdraw your vote",
-		Method: "PUT", Path: "/rooms/{room}/messages/{id}/poll/vote", Frame: "vote",
+		ID: "listVoters", Access: feature.RoomRead, Summary: "List who has voted in a poll or answered an ask, in order of id",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/poll/voters", Paged: true,
+		Command: "voters", Handler: feature.Handle(listVoters),
+	}, {
+		ID: "listMissingAnswers", Access: feature.RoomRead, Summary: "List who has not answered an ask. Only the asker and moderators may",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/poll/missing", Paged: true,
+		Command: "missing", Handler: feature.Handle(listMissing),
+	}, {
+		ID: "remindOfAsk", Access: feature.RoomWrite, Summary: "Notify those who have not answered an ask",
+		Method: "POST", Path: "/rooms/{room}/messages/{id}/poll/remind", Frame: "remind",
+		Command: "remind", Errors: feature.Conflict, Handler: feature.Handle(remind),
+	}, {
+		ID: "adminAsk", Access: feature.Admin, Summary: "Ask people for an acknowledgement or an approval, with a system message",
+		Method: "POST", Path: "/admin/rooms/{room}/asks", Creates: true, Errors: feature.Conflict,
+		AuditAs: "-", // like any system message
+		Example: `{"text":"Deploy?","kind":"approve","people":["room"]}`, Handler: feature.Handle(askAsSystem),
+	}, {
+		ID: "voteInPoll", Access: feature.RoomWrite, Pace: engine.PaceReactions, Summary: "Cast, change or withdraw your vote, or your answer to an ask",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/poll/vote", Frame: "vote", Confirms: true,
 		Example: `{"options":[0]}`, Errors: feature.Conflict, Handler: feature.Handle(vote),
 	}, {
 		ID: "editPoll", Access: feature.RoomWrite, Pace: engine.PaceEdits, Summary: "Fix typos in your poll or add options, and keep its votes",
 		Method: "PUT", Path: "/rooms/{room}/messages/{id}/poll",
 		Example: `{"options":["yes","no","maybe"]}`, Errors: feature.Conflict, Handler: feature.Handle(edit),
 	}, {
-		ID: "closePoll", Access: feature.RoomWrite, Summary: "Close a poll permanently",
+		ID: "closePoll", Access: feature.RoomWrite, Summary: "Close a poll or an ask permanently",
 		Method: "POST", Path: "/rooms/{room}/messages/{id}/poll/close", Command: "close",
 		Errors: feature.Conflict, Handler: feature.Handle(closePoll),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(engine.Folded, noticeType, "The results of a poll may have changed: request them again", entries, func(r engine.Record[PollVote], _ bool) *PollChanged {
-			return &PollChanged{noticeType, r.Owner.Room, r.Owner.Message}
-		}).WithState(totals).As(resultsType, "The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users", PollResults{}),
+		resultsNotice(entries), resultsNotice(askTerms), resultsNotice(answers),
+		feature.Notify(engine.Prompt, remindedType, "An urgent ask was posted or repeated, or its asker has sent a reminder. It concerns those who still owe an answer", reminders, remindedNotice),
 	},
+}
+
+// resultsNotice returns the notice of a type of record that changes the results.
+func resultsNotice[T any](records engine.RecordType[T]) feature.Notice {
+	changed := func(r engine.Record[T], _ bool) *PollChanged {
+		return &PollChanged{noticeType, r.Owner.Room, r.Owner.Message}
+	}
+	return feature.Notify(engine.Folded, noticeType, "The results of a poll or an ask may have changed: request them again", records, changed).
+		WithState(totals).
+		As(resultsType, "The totals of a poll or an ask. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users", PollResults{})
 }
 
 // PollVote is one user's choice.
 type PollVote struct {
-	Options []int  `json:"options"`           // counted from 0; none withdraws the vote
+	Options []int  `json:"options"`           // counted from 0; none withdraws the vote. In an ask, 0 acknowledges or approves, and 1 declines
 	Version string `json:"version,omitempty"` // if set, the vote is refused unless the poll still has this version
 }
 
@@ -85,7 +113,7 @@ var (
 
 func read(c *feature.Call) (m engine.Message, b ballot, err error) {
 	if m, err = c.ReadMessage(); err == nil {
-		b, err = ballotOf(m)
+		b, err = ballotIn(c.Engine.Store(), m)
 	}
 	return m, b, err
 }
@@ -94,7 +122,7 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.Right(engine.ActReact)); err != nil {
 		return none, err
 	}
-	_, b, err := read(c)
+	m, b, err := read(c)
 	chosen := slices.Compact(slices.Sorted(slices.Values(in.Options)))
 	switch {
 	case err != nil:
@@ -110,6 +138,9 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 	}
 	if err := engine.AllowFolded(c.Engine, c.Who, c.Room); err != nil {
 		return none, err
+	}
+	if b.ask != nil {
+		return none, answerAsk(ctx, c, m, b, chosen)
 	}
 	of, key := c.OfMessage(), c.Who.User.String()
 	if _, _, err := tallyOf(c.Engine, of); err != nil { // or the committer might have to build it
@@ -131,7 +162,7 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 
 // closePoll is for those who may delete the message.
 func closePoll(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	m, _, err := read(c)
+	m, b, err := read(c)
 	if err == nil {
 		ctx, err = c.AuthorizeAsDeletion(ctx, m, "close_poll")
 	}
@@ -145,6 +176,13 @@ func closePoll(ctx context.Context, c *feature.Call, none feature.None) (feature
 		if _, closed, err := entries.Get(u, c.OfMessage(), closedKey); err != nil || closed {
 			return err
 		}
-		return entries.Set(u, c.OfMessage(), closedKey, PollVote{})
+		return storeClosing(u, m, b)
 	})
+}
+
+func storeClosing(u *engine.Update, m engine.Message, b ballot) error {
+	if err := entries.Set(u, ownerOf(m), closedKey, PollVote{}); err != nil {
+		return err
+	}
+	return openAsks.Remove(u, engine.OfServer, openKey(ownerOf(m), b.version))
 }

@@ -15,6 +15,10 @@ func AppendPoll(b []byte, p *Poll) []byte {
 	b = jsonout.String(append(b, `,"version":`...), p.Version)
 	b = jsonout.Flag(b, `,"reworded":`, p.Reworded)
 	b = jsonout.Flag(b, `,"reworded_since_vote":`, p.RewordedSinceVote)
+	if p.Ask != nil {
+		b = appendAsk(append(b, `,"ask":`...), p.Ask)
+	}
+	b = jsonout.Flag(b, `,"owed":`, p.Owed)
 	return append(b, '}')
 }
 
@@ -24,5 +28,16 @@ func appendOption(b []byte, o *PollOption) []byte {
 	b = jsonout.Bool(b, `,"me":`, o.Me)
 	b = jsonout.List(append(b, `,"users":`...), o.Users, jsonout.User)
 	b = jsonout.Flag(b, `,"reworded":`, o.Reworded)
+	return append(b, '}')
+}
+
+func appendAsk(b []byte, a *Ask) []byte {
+	b = jsonout.String(append(b, `{"kind":`...), a.Kind)
+	b = jsonout.String(append(b, `,"need":`...), a.Need)
+	b = jsonout.Flag(b, `,"urgent":`, a.Urgent)
+	b = jsonout.Time(append(b, `,"ends_at":`...), a.EndsAt)
+	b = jsonout.Number(b, `,"asked":`, a.Asked)
+	b = jsonout.Number(b, `,"void":`, a.Void)
+	b = jsonout.String(append(b, `,"outcome":`...), a.Outcome)
 	return append(b, '}')
 }

@@ -36,6 +36,9 @@ type votes struct {
 }
 
 func votesFor(e *engine.Engine, of engine.RecordOwner, b ballot) (votes, error) {
+	if b.ask != nil {
+		return answersFor(e, of, b)
+	}
 	t, closed, err1 := tallyOf(e, of)
 	present, all, err2 := wordingsOf(e.Store(), of, b)
 	// An edit of the message may have restored a wording that lacks the options of later votes.
@@ -54,10 +57,10 @@ func (v votes) has(line int, user engine.ID) bool {
 	return slices.ContainsFunc(v.counted, func(w wording) bool { return v.tally.Has(choice(w.Version, line), user) })
 }
 
-// first returns at most n voters, in order of ID.
-func (v votes) first(line, n int, blocked engine.BlockSet) (users []engine.ID) {
+// list returns at most n voters that follow an ID, in order.
+func (v votes) list(line int, after engine.ID, n int, blocked engine.BlockSet) (users []engine.ID) {
 	for _, w := range v.counted {
-		users = append(users, v.tally.First(choice(w.Version, line), n, blocked)...)
+		users = append(users, v.tally.List(choice(w.Version, line), after, n, blocked.Has)...)
 	}
 	slices.SortFunc(users, engine.ID.Compare)
 	return users[:min(n, len(users))]

@@ -87,7 +87,7 @@ func (s *Sender) postpone(user engine.ID, owed []message) error {
 	for i := range owed {
 		m := &owed[i]
 		until := m.since.Std().Add(s.rule.Postponement())
-		m.postponed = !m.Call && m.At <= through && until.After(now)
+		m.postponed = !m.IsPrompt() && m.At <= through && until.After(now)
 		if !m.postponed {
 			continue
 		}
@@ -106,6 +106,8 @@ type choice struct {
 	ring   calls.Ring    // of a call's line
 }
 
+func (c choice) isMention() bool { return c.reason == notify.Mention || c.reason == notify.Urgent }
+
 // choose returns those of some messages that are owed to a user now, and the one to show: the newest
 // mention, or else the newest.
 func (s *Sender) choose(user engine.ID, batch []message) (owed []message, best choice, _ error) {
@@ -118,7 +120,7 @@ func (s *Sender) choose(user engine.ID, batch []message) (owed []message, best c
 			continue
 		}
 		owed = append(owed, m)
-		mention, had := c.reason == notify.Mention, best.reason == notify.Mention
+		mention, had := c.isMention(), best.isMention()
 		if best.reason == "" || mention && !had || mention == had && c.At > best.At {
 			best = c
 		}

@@ -10,8 +10,8 @@
 // The consumer's owner turns each message into a job for each device of each candidate (sender.go). A job
 // waits in memory for the rule's delay, and then for its push service (queue.go). Only then is the rule
 // asked. A postponed message waits again; for any other the text is read (delivery.go) and the request made
-// (request.go, topic.go). A call that rings has no delay, and is sent even if it is read (call.go). Each
-// result becomes the device's status (status.go), which its user can list (devices.go).
+// (request.go, topic.go). A call that rings has no delay, and is sent even if it is read (call.go). So is
+// an urgent ask. Each result becomes the device's status (status.go), which its user can list (devices.go).
 //
 // # Guarantees
 //

@@ -30,19 +30,21 @@ type payload struct {
 		Timestamp int64  `json:"timestamp"`
 		AppBadge  int    `json:"app_badge,omitempty"` // where Safari 18 reads it (WebKit bug 293457)
 		Data      struct {
-			Room    engine.ID `json:"room,omitzero"`
-			Message engine.ID `json:"message,omitzero"`
-			Thread  engine.ID `json:"thread,omitzero"`
-			Call    string    `json:"call,omitempty"` // ringing or missed
-			Kind    string    `json:"kind,omitempty"` // of a notification about no message
+			Room     engine.ID `json:"room,omitzero"`
+			Message  engine.ID `json:"message,omitzero"`
+			Thread   engine.ID `json:"thread,omitzero"`
+			Call     string    `json:"call,omitempty"`     // ringing or missed
+			Kind     string    `json:"kind,omitempty"`     // of a notification about no message
+			Reminder int64     `json:"reminder,omitempty"` // the time of an ask's reminder, which alerts again
+			Urgent   bool      `json:"urgent,omitempty"`
 		} `json:"data"`
 	} `json:"notification"`
 }
 
-// tagOf returns the conversation of news: its room or, if only its thread shows it, the root. A call is
-// its own conversation.
+// tagOf returns the conversation of news: its room or, if only its thread shows it, the root. A call or an
+// urgent ask is its own conversation.
 func tagOf(n notify.News) engine.ID {
-	if n.Call {
+	if n.IsPrompt() {
 		return n.Message
 	}
 	if n.ThreadOnly {
@@ -66,6 +68,13 @@ func newPayload(sub *subscription, s *notify.Subject, author engine.User) *paylo
 	n.Navigate = sub.PageURL + "#/room/" + s.Room.String() + "/" + s.Message.String()
 	n.Tag, n.Timestamp = tagOf(s.News).String(), int64(s.At)
 	n.Data.Room, n.Data.Message, n.Data.Thread = s.Room, s.Message, s.Thread
+	if s.Repeat {
+		n.Data.Reminder = int64(s.At)
+	}
+	if s.Urgent {
+		n.Data.Urgent = true
+		n.Title = "🚨 " + n.Title
+	}
 	return p
 }
 

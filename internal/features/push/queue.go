@@ -15,7 +15,7 @@ import (
 
 const (
 	// A device has up to maxDeviceJobs, or fewDeviceJobs while the queue has maxJobs, of about 500 bytes
-	// each. Its further conversations share one job, apart from calls, which have a limit of their own.
+	// each. Its further conversations share one job, apart from calls and urgent asks, which have limits of their own.
 	maxJobs       = 200_000
 	maxDeviceJobs = 1000
 	fewDeviceJobs = 4
@@ -43,7 +43,7 @@ type device struct {
 	parked  []*job // their turn came while another ran
 
 	backoff time.Duration
-	retryAt time.Time // after a failure only calls are tried before this time
+	retryAt time.Time // after a failure only calls and urgent asks are tried before this time
 }
 
 // job is a conversation on a device. It is waiting for its timer, in a line, parked or running.
@@ -112,7 +112,7 @@ func (q *queue) add(to deviceID, m message) {
 		d = &device{deviceID: to, jobs: map[engine.ID]*job{}}
 		q.devices[to] = d
 	}
-	if d.jobs[tag] == nil && !m.Call && (len(d.jobs) >= maxDeviceJobs || len(d.jobs) >= fewDeviceJobs && q.jobs >= maxJobs) {
+	if d.jobs[tag] == nil && !m.IsPrompt() && (len(d.jobs) >= maxDeviceJobs || len(d.jobs) >= fewDeviceJobs && q.jobs >= maxJobs) {
 		tag = engine.ID{}
 	}
 	old := d.jobs[tag]
@@ -173,7 +173,7 @@ func (j *job) next() time.Time {
 	if at.Before(j.notBefore) {
 		at = j.notBefore
 	}
-	if at.Before(j.retryAt) && !j.messages[0].Call {
+	if at.Before(j.retryAt) && !j.messages[0].IsPrompt() {
 		at = j.retryAt
 	}
 	return at
@@ -230,7 +230,7 @@ func (q *queue) work(name string, s *service, line int) {
 			q.schedule(j, time.Second)
 		case time.Now().Before(j.next()): // another job of its device has failed
 			q.advance(j)
-		case j.running && j.messages[0].Call:
+		case j.running && j.messages[0].IsPrompt():
 			j.parked = slices.Insert(j.parked, 0, j)
 		case j.running:
 			j.parked = append(j.parked, j)

@@ -164,6 +164,7 @@ func (s *Sender) consume(ctx context.Context) {
 			var stop func()
 			stop, err = s.engine.Consume(engine.Consumer{
 				Name: consumerName, Kinds: notify.Kinds, Interval: readInterval,
+				Rooms:  func(room engine.ID) bool { return !room.IsZero() },
 				Handle: s.handle, Unfinished: s.queue.unfinished, OnOwnership: s.setOwner,
 			})
 			if err == nil {

@@ -35,7 +35,7 @@ func topicOf(c choice) topic {
 		return ""
 	case c.InRoom.Direct:
 		return topicDirect
-	case c.reason == notify.Mention:
+	case c.isMention():
 		return topicMention
 	case c.reason == notify.Reply:
 		return topicThread

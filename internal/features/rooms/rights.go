@@ -79,7 +79,15 @@ func RoomRights(e *engine.Engine, who *engine.Identity, room engine.ID) (rights 
 		}
 	}
 	if !posts {
-		return rights, 0, nil
+		if !r.ThreadReplies {
+			return rights, 0, nil
+		}
+		if _, err := authorize(engine.RightReply); engine.Denied(err) {
+			return rights, 0, nil
+		} else if err != nil {
+			return nil, 0, err
+		}
+		rights = append(rights, "reply")
 	}
 	if !slices.Contains(rights, "change_room") {
 		err := orByRoomRule(e, who, room, engine.ErrForbidden)

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/archive"
 	"github.com/klatch-chat/klatch/internal/features/document"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 )
 
 var messageColumns = []string{
@@ -26,6 +27,7 @@ const (
 	kindData      = "earlier data"
 	kindLinked    = "linked message"  // the original of a forward
 	kindExpired   = "expired message" // a hold has kept it
+	kindAnswer    = "answer"          // to an ask
 	kindContinued = "continued"       // the text of the row above
 )
 
@@ -46,6 +48,7 @@ type entry struct {
 
 	room        room
 	expired     *engine.CopiedContent // nil: the room still has it
+	ask         *polls.AskHistory     // nil for other messages
 	linkedBy    engine.ID             // the message of the conversation that links to this one; zero for its own messages
 	texts, data versions              // nil unless the request has everything
 	links       []engine.MessageRef   // of the versions that have been added
@@ -106,6 +109,9 @@ func (c *conversation) addEntry(e *entry) error {
 	if err := c.makeSpace(); err != nil {
 		return err
 	}
+	if err := c.readAnswers(e); err != nil {
+		return err
+	}
 	shown, err := c.show(e)
 	if err != nil {
 		return err
@@ -128,6 +134,9 @@ func (c *conversation) addEntry(e *entry) error {
 		edited: c.timeText(e.EditedAt), deleted: c.timeText(e.deletedAt), deleter: e.deletedBy, data: string(e.Data),
 	}
 	if err := c.addRow(e, r); err != nil {
+		return err
+	}
+	if err := c.addAnswers(e); err != nil {
 		return err
 	}
 	if !c.everything {
@@ -232,6 +241,13 @@ func (c *conversation) show(e *entry) (document.Message, error) {
 		notes = append(notes, "This was a poll, and its votes were deleted with it. "+whereRemovedVotesAre)
 	default:
 		notes = append(notes, removedVotes+" "+whereRemovedVotesAre)
+	}
+	askNote, err := c.askNote(e)
+	if err != nil {
+		return document.Message{}, err
+	}
+	if askNote != "" {
+		notes = append(notes, askNote)
 	}
 	if shown.Author.Deleted {
 		shown.Author.Username = e.author.username

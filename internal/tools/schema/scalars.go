@@ -48,7 +48,7 @@ var scalars = map[string]Schema{
 
 	"ServerRole": {Type: stringType, Description: "What a user may do on the server", Enum: []string{"admin", "moderator", "user", "guest"}},
 	"Right": {Type: stringType, Description: "Something that a user may do; see docs/reference/permissions.md. Later versions may add some", Enum: []string{
-		"read", "join", "leave", "post", "react", "edit_own", "delete_own", "delete_others", "change_room", "make_private", "make_public", "add_members", "set_roles",
+		"read", "join", "leave", "post", "reply", "react", "edit_own", "delete_own", "delete_others", "change_room", "make_private", "make_public", "add_members", "set_roles",
 		"remove_members", "archive_room", "delete_room", "pin", "ban_members", "set_rules", "set_topic", "mention_everyone", "skip_slow_mode", "report", "create_room", "invite", "moderate", "administer"}},
 	"RoleInRoom": {Type: stringType, Description: "What a member may do in a room", Enum: []string{"owner", "moderator", "member"}},
 	"RoomRole": {Type: stringType, Description: "A user's role in a room; empty if they are not a member",

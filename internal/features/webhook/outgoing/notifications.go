@@ -79,7 +79,7 @@ func (d *delivery) notify(ctx context.Context, ev *engine.Event) error {
 // withoutPostponed leaves those users to the postponer whose clients have postponed news, and returns the others.
 func (d *delivery) withoutPostponed(ctx context.Context, ev *engine.Event, news notify.News, users []engine.ID) ([]engine.ID, error) {
 	wait := min(time.Until(news.At.Std()), 0) + d.rule.Postponement()
-	if wait <= 0 || d.postponer == nil {
+	if wait <= 0 || d.postponer == nil || news.Urgent {
 		return users, nil
 	}
 	others, postponed := []engine.ID{}, []engine.ID(nil)
@@ -107,7 +107,7 @@ func (d *delivery) notification(news notify.News, users []engine.ID) (_ *payload
 	if err != nil || subject == nil || !d.hook.covers(subject.InRoom) {
 		return nil, 0, err
 	}
-	p := &payload{Type: notificationDue, Timestamp: news.At, Data: payloadData{Message: subject.Content}}
+	p := &payload{Type: notificationDue, Timestamp: news.At, Data: payloadData{Message: subject.Content, Reminder: news.Repeat}}
 	for ; examined < len(users) && len(p.Data.Recipients) < maxRecipients; examined++ {
 		reason, err := d.rule.Decide(subject, users[examined])
 		var u *user

@@ -8,6 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/appusers"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 )
 
 const (
@@ -27,6 +28,8 @@ const (
 	messageData     = "data.message_changed"
 	roomData        = "data.room_changed"
 	reportCreated   = "report.created"
+	askAnswered     = "ask.answered"
+	askWithdrawn    = "ask.withdrawn"
 )
 
 // eventTypes lists the types that a webhook can select, with the kinds of log events that cause them.
@@ -51,10 +54,12 @@ var eventTypes = []struct {
 	{messageData, []engine.Kind{engine.KindRecordSet}},
 	{roomData, []engine.Kind{engine.KindRecordSet}},
 	{reportCreated, []engine.Kind{engine.KindRecordSet}},
+	{askAnswered, []engine.Kind{engine.KindRecordSet}},
+	{askWithdrawn, []engine.Kind{engine.KindRecordSet}},
 }
 
 // optionalTypes are sent only to webhooks that ask for them.
-var optionalTypes = []string{notificationDue, messageData, roomData, reportCreated}
+var optionalTypes = []string{notificationDue, messageData, roomData, reportCreated, askAnswered, askWithdrawn}
 
 // payload is the body of a request.
 type payload struct {
@@ -73,6 +78,11 @@ type payloadData struct {
 	Reason  string      `json:"reason,omitempty"` // of a report
 
 	Recipients []recipient `json:"recipients,omitempty"`
+	Reminder   bool        `json:"reminder,omitempty"` // the recipients owe an answer to the message
+
+	Answer string     `json:"answer,omitempty"`
+	Void   bool       `json:"void,omitempty"` // the answer was given to an earlier text
+	Ask    *polls.Ask `json:"ask,omitempty"`
 }
 
 type room struct {
@@ -132,9 +142,23 @@ func classify(ev *engine.Event) (p payload, message, user engine.ID) {
 			p.Type = roomData
 		case !user.IsZero():
 			p.Type = reportCreated
+		default:
+			user, p.Type = classifyAnswer(e)
 		}
 	}
 	return p, message, user
+}
+
+// classifyAnswer returns the user and the type of a record that is an answer to an ask.
+func classifyAnswer(record *engine.RecordSet) (engine.ID, string) {
+	user, withdrawn := polls.Answerer(record)
+	switch {
+	case user.IsZero():
+		return user, ""
+	case withdrawn:
+		return user, askWithdrawn
+	}
+	return user, askAnswered
 }
 
 // payloadOf describes an event by the present state. It returns nil if the webhook does not send it.
@@ -168,6 +192,14 @@ func (w *webhook) payloadOf(e *engine.Engine, ev *engine.Event) (*payload, error
 		m = engine.Message{ID: messageID, Room: r.ID, User: m.User, At: messageID.Time(), ReplyTo: m.ReplyTo, Deleted: true}
 	case missing || m.Deleted || isOverruled(ev, m):
 		return nil, nil
+	case p.Type == askAnswered || p.Type == askWithdrawn:
+		answer, ask, err := polls.AnswerIn(e, m, ev.Payload.(*engine.RecordSet))
+		if err != nil {
+			return nil, err
+		}
+		p.Data.Answer = answer.Name
+		p.Data.Void = answer.Void
+		p.Data.Ask = &ask
 	case p.Type == reportCreated:
 		var open bool
 		if p.Data.Reason, open, err = moderation.ReportReason(e.Store(), &m, userID); err != nil || !open {
