@@ -32,7 +32,7 @@ func (h hook) deliver(header http.Header, body string) (engine.Message, error) {
 	h.t.Helper()
 	before, err := h.Store().Last(h.Tea)
 	must(h.t, err)
-	refusal := post(h.t.Context(), h.Engine, h.id, header, []byte(body))
+	refusal := post(h.t.Context(), h.Engine, h.id, feature.Delivery{Header: header, Body: []byte(body)})
 	last, err := h.Store().Last(h.Tea)
 	must(h.t, err)
 	if last == before {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/lib/ratelimit"
 )
 
@@ -30,7 +31,7 @@ func simulateForge(t *testing.T, test func(forge)) {
 }
 
 func (f forge) send(kind, delivery, body string) {
-	if err := post(f.t.Context(), f.engine, f.ID, eventHeaders(kind, delivery), []byte(body)); err != nil {
+	if err := post(f.t.Context(), f.engine, f.ID, feature.Delivery{Header: eventHeaders(kind, delivery), Body: []byte(body)}); err != nil {
 		f.t.Errorf("%s %s: %v", kind, delivery, err)
 	}
 }

@@ -2,8 +2,8 @@
 //
 // # Guarantees
 //
-//   - A webhook posts to one room as one bot account, with that account's rights. So it works in
-//     private rooms and in app mode, and nothing in a payload selects another room.
+//   - A webhook posts as one bot account, with that account's rights. So it works in private rooms and in
+//     app mode. A payload chooses only among the rooms that an administrator has given it (rooms.go).
 //   - It is suspended while its bot is not a member, is disabled or is banned, and while its room is
 //     archived. It ends when the room or the bot is deleted.
 //   - The token is stored nowhere: a webhook's id is the hash of its token.
@@ -17,7 +17,8 @@
 // requests, and catches up with the other nodes, so that creation and revocation hold everywhere at
 // once. post.go checks the bot and its rate, payload.go and charset.go read the request, content.go brings it
 // into Slack's format, and message.go lets internal/text/markup write Markdown. GitHub's events go through
-// github.go and github_burst.go instead.
+// github.go and github_burst.go instead. alert.go reads whom a request pages, and alert_thread.go keeps the
+// requests of one alert together.
 //
 // # Rejected alternatives
 //
@@ -82,7 +83,7 @@ func idOf(token string) engine.ID { return engine.DerivedID("incoming webhook", 
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "incoming-webhook", Summary: "URLs at which tools post to a room, as they would to Slack", CatchUp: true,
-	Records: lifecycle.List(records), Problems: []feature.Problem{silentMentionProblem},
+	Records: lifecycle.List(records, otherRooms, alertThreads), Problems: []feature.Problem{silentMentionProblem},
 	Objects: []feature.Object{{Path: "/incoming-webhooks/{webhook}", Describe: describeInAudit}},
 	Operations: []feature.Operation{{
 		ID: "adminAddIncomingWebhook", Access: feature.Admin, Summary: "Create an incoming webhook, and add its bot to the room",
@@ -93,6 +94,12 @@ var Feature = feature.Feature{
 	}, {
 		ID: "adminListIncomingWebhooks", Access: feature.Admin, Summary: "List the incoming webhooks, oldest first, without their tokens",
 		Method: "GET", Path: "/admin/incoming-webhooks", Command: "list", Handler: feature.Handle(list),
+	}, {
+		ID: "adminSetIncomingWebhookRooms", Access: feature.Admin, Summary: "Set the other rooms that a payload's channel may choose, and add the webhook's bot to them",
+		Method: "PUT", Path: "/admin/incoming-webhooks/{webhook}/rooms", Command: "rooms", Names: true,
+		Help:    "The list replaces the earlier one. Without a ROOM, the webhook posts only to its own room.",
+		Samples: []string{"01K3ZQ3V9XPT7Q2S7ZQX5M8F4D eng ops"},
+		Example: `{"rooms":["{room}"]}`, Errors: feature.Conflict, Handler: feature.Handle(setRooms),
 	}, {
 		ID: "adminRevokeIncomingWebhook", Access: feature.Admin, Revokes: true, Summary: "Revoke an incoming webhook, on every node",
 		Method: "DELETE", Path: "/admin/incoming-webhooks/{webhook}", Command: "revoke",
@@ -116,12 +123,13 @@ type NewIncomingWebhook struct {
 
 // IncomingWebhook is a URL at which a tool posts to a room.
 type IncomingWebhook struct {
-	ID       engine.ID `json:"id"`
-	Room     engine.ID `json:"room"`
-	RoomName string    `json:"room_name"` // empty for a direct room
-	Bot      engine.ID `json:"bot"`
-	BotName  string    `json:"bot_name"`
-	Label    string    `json:"label,omitempty"`
+	ID       engine.ID   `json:"id"`
+	Room     engine.ID   `json:"room"`
+	RoomName string      `json:"room_name"` // empty for a direct room
+	Others   []OtherRoom `json:"other_rooms,omitempty"`
+	Bot      engine.ID   `json:"bot"`
+	BotName  string      `json:"bot_name"`
+	Label    string      `json:"label,omitempty"`
 	// State is active, or why the webhook refuses posts. bot_disabled includes a ban.
 	State     string      `json:"state" schema:"enum=active|room_archived|bot_removed|bot_disabled"`
 	CreatedAt engine.Time `json:"created_at"`
@@ -181,7 +189,11 @@ func describe(e *engine.Engine, id engine.ID, r record) (IncomingWebhook, error)
 	case room.Archived:
 		w.State = roomArchived
 	}
-	return w, cmp.Or(err, roomErr, roleErr)
+	if err := cmp.Or(err, roomErr, roleErr); err != nil {
+		return IncomingWebhook{}, err
+	}
+	w.Others, err = describeOthers(store, id)
+	return w, err
 }
 
 // readAll returns the webhooks, and the keys of those that have ended.
@@ -263,7 +275,7 @@ func makeSpace(ctx context.Context, c *feature.Call) error {
 	}
 	return c.Update(ctx, func(u *engine.Update) error {
 		for _, key := range ended {
-			if err := records.Remove(u, ofServer, key); err != nil {
+			if err := remove(u, key); err != nil {
 				return err
 			}
 		}
@@ -320,8 +332,15 @@ func revoke(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 		if _, err := load(u, c.Object); err != nil {
 			return err
 		}
-		return records.Remove(u, ofServer, c.Object.String())
+		return remove(u, c.Object.String())
 	})
+}
+
+func remove(u *engine.Update, key string) error {
+	if err := records.Remove(u, ofServer, key); err != nil {
+		return err
+	}
+	return otherRooms.Remove(u, ofServer, key)
 }
 
 // auditEntry returns what the audit log says about a webhook.
@@ -358,7 +377,7 @@ func (w *CreatedIncomingWebhook) Fields(server string) []string {
 func (l *IncomingWebhookList) Rows() [][]string {
 	rows := [][]string{{"ID", "ROOM", "BOT", "STATE", "CREATED", "LABEL"}}
 	for _, w := range l.Items {
-		rows = append(rows, []string{w.ID.String(), cmp.Or(w.RoomName, w.Room.String()), w.BotName, w.State, w.CreatedAt.Std().UTC().Format(time.RFC3339), w.Label})
+		rows = append(rows, []string{w.ID.String(), w.roomNames(), w.BotName, w.State, w.CreatedAt.Std().UTC().Format(time.RFC3339), w.Label})
 	}
 	return rows
 }

@@ -80,7 +80,7 @@ func TestWebhookFollowsItsRoomAndBot(t *testing.T) {
 			e := call.Engine
 			w, err := add(t.Context(), call, NewIncomingWebhook{Room: "ops"})
 			must(t, err)
-			send := func() error { return post(t.Context(), e, w.ID, nil, []byte(`{"text":"hi"}`)) }
+			send := func() error { return post(t.Context(), e, w.ID, feature.Delivery{Body: []byte(`{"text":"hi"}`)}) }
 			must(t, send())
 
 			must(t, c.change(e, w.IncomingWebhook, true))
@@ -120,7 +120,7 @@ func TestWebhookOfUnknownRoomIsKept(t *testing.T) {
 	}))
 	_, err = add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
 	must(t, err)
-	if err := post(t.Context(), c.Engine, early, nil, []byte(`{"text":"hi"}`)); !errors.Is(err, engine.ErrNotCaughtUp) {
+	if err := post(t.Context(), c.Engine, early, feature.Delivery{Body: []byte(`{"text":"hi"}`)}); !errors.Is(err, engine.ErrNotCaughtUp) {
 		t.Errorf("posting: %v", err)
 	}
 }
@@ -137,7 +137,7 @@ func TestSenderRepeatsWhileModerationIsDown(t *testing.T) {
 	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
 	must(t, err)
 	for text, want := range map[string]engine.Code{"spam": engine.CodeForbidden, "alert": engine.CodeUnavailable} {
-		if err := post(t.Context(), c.Engine, w.ID, nil, []byte(`{"text":"`+text+`"}`)); err == nil || engine.AsError(err).Code != want {
+		if err := post(t.Context(), c.Engine, w.ID, feature.Delivery{Body: []byte(`{"text":"` + text + `"}`)}); err == nil || engine.AsError(err).Code != want {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}

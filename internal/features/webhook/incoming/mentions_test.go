@@ -46,7 +46,7 @@ func TestWhomToolsNotify(t *testing.T) {
 		},
 		"title and message": {payload: `{"title":"@bob","message":"@all","link_names":0}`, reads: "@bob @all"},
 	} {
-		must(t, post(t.Context(), x.Engine, w.ID, nil, []byte(c.payload)))
+		must(t, post(t.Context(), x.Engine, w.ID, feature.Delivery{Body: []byte(c.payload)}))
 		last, err := x.Store().Last(x.Tea)
 		must(t, err)
 		m, err := x.Store().Message(x.Tea, last, engine.ID{})

@@ -45,6 +45,7 @@ func readRequest(header http.Header, body []byte) (content, error) {
 
 // message returns a message of at most so many bytes.
 func (c content) message(most int) (engine.NewMessage, error) {
+	most = max(most-len(c.names), most/2)
 	text, username := c.text(most)
 	if text == "" && len(c.omitted) > 0 {
 		return engine.NewMessage{}, feature.Invalid("text", "required", "the payload has nothing to post but "+c.omitted[0]+", which a webhook cannot show: add text")
@@ -61,11 +62,14 @@ func (c content) message(most int) (engine.NewMessage, error) {
 		text, _ = c.text(max(most-len(note), most/2))
 		text = markup.Shorten(text+note, most)
 	}
-	data, err := dataOf(c.payload, username)
+	if c.onlyNames {
+		text = markup.Shorten(markup.Unmentioned(text), most)
+	}
+	data, err := c.data(username)
 	if err != nil {
 		return engine.NewMessage{}, err
 	}
-	return engine.NewMessage{Body: text, Data: data}, nil
+	return engine.NewMessage{Body: c.names + text, Data: data}, nil
 }
 
 func (c content) text(most int) (text, username string) {
@@ -88,13 +92,16 @@ func omissionNote(omitted []string) string {
 	return "\n\n… (left out: " + markup.Verbatim(list) + ")"
 }
 
-// dataOf returns a message's data: the sender's name and the buttons, or "".
-func dataOf(payload object, username string) (string, error) {
+// data returns a message's data: the sender's name, the buttons and the ask, or "".
+func (c content) data(username string) (string, error) {
 	own := object{}
+	if c.ask != nil {
+		own["ask"] = c.ask
+	}
 	if sender := senderName(username); sender != "" {
 		own["sender"] = sender
 	}
-	if buttons := linkButtons(payload); buttons != nil {
+	if buttons := linkButtons(c.payload); buttons != nil {
 		own["buttons"] = buttons
 	}
 	if len(own) == 0 {

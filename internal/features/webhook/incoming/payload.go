@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 )
 
 // maxPayload is the most bytes of a request, except for GitHub's events. It is far more than a message holds,
@@ -32,6 +33,10 @@ type content struct {
 	payload object   // in Slack's format, or close to it
 	plain   string   // in place of payload
 	omitted []string // what the message must say that it lacks
+
+	names     string            // a first line with mentions, from the URL
+	onlyNames bool              // the text mentions nobody
+	ask       *polls.AskOptions // nil: the message asks for no answer
 
 	userAgent       string
 	sentReplacement bool // the sender itself has written U+FFFD

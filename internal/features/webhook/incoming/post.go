@@ -2,7 +2,6 @@ package incoming
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"time"
 
@@ -30,7 +29,7 @@ type poster struct {
 	engine *engine.Engine
 }
 
-func post(ctx context.Context, e *engine.Engine, id engine.ID, header http.Header, body []byte) error {
+func post(ctx context.Context, e *engine.Engine, id engine.ID, request feature.Delivery) error {
 	r, err := load(e.Store(), id)
 	if err != nil {
 		return err
@@ -43,38 +42,62 @@ func post(ctx context.Context, e *engine.Engine, id engine.ID, header http.Heade
 		return refusals[w.State]
 	}
 	p := poster{w, e}
-	if event := findEvent(header, body); event != nil {
-		return p.postEvent(ctx, header, event)
+	if event := findEvent(request.Header, request.Body); event != nil {
+		return p.postEvent(ctx, request.Header, event)
 	}
-	return p.postContent(ctx, header, body)
-}
-
-var tooManyNames = engine.FieldError{Field: "body", Code: "too_long"} // the body itself always fits
-
-func (p poster) postContent(ctx context.Context, header http.Header, body []byte) error {
-	c, err := readRequest(header, body)
+	c, err := readRequest(request.Header, request.Body)
 	if err != nil {
 		return err
 	}
-	most := p.engine.MaxMessage()
-	m, err := c.message(most)
-	if err != nil {
+	if err := p.chooseRoom(&c); err != nil {
+		return err
+	}
+	if _, err := c.message(p.engine.MaxMessage()); err != nil { // a request with nothing to show takes no token
 		return err
 	}
 	if err := feature.Throttle(p.engine.Writes().Take(p.ID)); err != nil {
 		return err
 	}
-	_, err = p.store(ctx, m)
+	return p.postAlert(ctx, c, alertOf(c, request.Query))
+}
+
+var tooManyNames = engine.FieldError{Field: "body", Code: "too_long"} // the body itself always fits
+
+// postContent posts a content. It may be a reply, which only its thread shows unless it asks for an answer.
+func (p poster) postContent(ctx context.Context, c content, root engine.ID) (engine.Message, error) {
+	most := p.engine.MaxMessage()
+	m, err := c.message(most)
+	if err != nil {
+		return engine.Message{}, err
+	}
+	m.ReplyTo = root
+	m.ThreadOnly = !root.IsZero() && c.ask == nil
+	stored, err := p.store(ctx, m)
+	if c.ask != nil && isRefusal(err) && c.names != "" && !c.onlyNames { // its mentions may be too many for a page
+		c.onlyNames = true
+		return p.postContent(ctx, c, root)
+	}
+	if c.ask != nil && isRefusal(err) { // the alert must arrive, even if it pages nobody
+		c.ask = nil
+		c.onlyNames = false
+		c.omitted = slices.Concat([]string{"the request for an answer, because " + engine.AsError(err).Message}, c.omitted)
+		return p.postContent(ctx, c, root)
+	}
 	if hasField(err, tooManyNames) {
 		note := omissionNote([]string{"the mentions, which are too many"})
 		m.Body = markup.Shorten(markup.Unmentioned(m.Body), max(most-len(note), most/2)) + note
-		_, err = p.store(ctx, m)
+		stored, err = p.store(ctx, m)
 	}
 	if err != nil {
-		return err
+		return engine.Message{}, err
 	}
 	p.watchMentions(c, m.Body)
-	return nil
+	return stored, nil
+}
+
+// isRefusal reports whether a post has broken a rule, so that repeating it would not help.
+func isRefusal(err error) bool {
+	return err != nil && slices.Contains([]engine.Code{engine.CodeInvalidField, engine.CodeForbidden, engine.CodeConflict}, engine.AsError(err).Code)
 }
 
 func (p poster) bot() *engine.Identity { return &engine.Identity{User: p.Bot} }
