@@ -23,6 +23,8 @@ func TestFlagsStandAnywhere(t *testing.T) {
 		"klatch admin user add user --role admin":         "klatch admin user add --role admin user",
 		"klatch admin user show ada --data":               "klatch admin user show --data",
 		"klatch admin user show - --json":                 "klatch admin user show --json -",
+		"klatch admin ask --wait ops Deploy?":             "klatch admin ask --wait ops Deploy?",
+		"klatch admin --wait 3d newcomer set":             "klatch admin newcomer set --wait 3d",
 		"klatch admin user lsit --data x":                 "klatch admin user lsit --data x",
 		"klatch admin user show ada --nonsense x":         "klatch admin user show --nonsense ada x",
 		"klatch admin backup out --data x":                "klatch admin backup --data x out",
@@ -41,7 +43,7 @@ func TestFlagsStandAnywhere(t *testing.T) {
 }
 
 // A flag may stand before the command that it belongs to, so its name alone must
-// say whether the next word is its value.
+// say whether the next word is its value. The --wait of ask must follow its command.
 func TestFlagsOfOneNameAreOfOneKind(t *testing.T) {
 	takes := map[string]bool{}
 	var walk func(*cli.Command)
@@ -49,7 +51,7 @@ func TestFlagsOfOneNameAreOfOneKind(t *testing.T) {
 		for _, f := range c.Flags {
 			value := f.(cli.DocGenerationFlag).TakesValue()
 			for _, name := range f.Names() {
-				if before, seen := takes[name]; seen && before != value {
+				if before, seen := takes[name]; seen && before != value && (c.Name != "ask" || name != "wait") {
 					t.Errorf("--%s of %s takes a value elsewhere, or does not", name, c.Name)
 				}
 				takes[name] = value

@@ -29,6 +29,7 @@ func Command() *cli.Command {
 			"   klatch admin import chat.jsonl --data ./new",
 		Subcommands: []*cli.Command{
 			userCommand(), roomCommand(), messageCommand(), declared("invite"), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand(),
+			declared("newcomer"), askCommand(), // in this order, a --wait before the command takes a value
 			callsCommand(), retentionCommand(), declared("audit"), declared("overview"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
 		},
 		Action: terminal.NoSuchSubcommand,
@@ -38,7 +39,7 @@ func Command() *cli.Command {
 // topics are the sections of klatch admin --help. The library sorts them by title.
 var topics = map[string]string{
 	"Accounts and access":     "user invite group provider two-factor email self-service permission ban",
-	"Chat and moderation":     "room message pin poll moderation newcomer community emoji link-preview holds retention",
+	"Chat and moderation":     "room message ask pin poll moderation newcomer community emoji link-preview holds retention",
 	"Integrations":            "token grant incoming-webhook outgoing-webhook calls",
 	"Monitoring":              "problem overview stats audit",
 	"Store, backup and moves": "check erase compact backup restore export import",

@@ -54,6 +54,7 @@ type pageScene struct {
 	t        *testing.T
 	dir, url string
 	message  string
+	ask      string
 }
 
 func (s *pageScene) setUp() {
@@ -81,6 +82,8 @@ func (s *pageScene) setUp() {
 	s.message = ada.Do("POST", "/rooms/lobby/messages", poll).Want(201).Field("id")
 	ada.Do("POST", "/me/grants", rig.Object{"request": enginetest.GrantRequest("Agent").Encode()})
 	s.run("klatch admin room role lobby mallory member")
+	ask := rig.Object{"body": "@mallory please read this", "data": json.RawMessage(`{"klatch":{"ask":{}}}`)}
+	s.ask = ada.Do("POST", "/rooms/lobby/messages", ask).Want(201).Field("id")
 }
 
 func (s *pageScene) run(line string) string {
@@ -105,6 +108,8 @@ func (s *pageScene) named(line string) string {
 	}
 	id := s.message
 	switch {
+	case strings.Contains(line, " poll "):
+		id = s.ask
 	case strings.Contains(line, " invite "):
 		id = s.newest("klatch admin invite list --json")
 	case strings.Contains(line, " incoming-webhook "):

@@ -54,8 +54,8 @@ func FlagsFirst(app *cli.App, args []string) []string {
 	return append(append(path, flags...), operands...)
 }
 
-// takesNext reports whether the next argument is the flag's value. All commands below use a
-// name for the same kind of flag.
+// takesNext reports whether the next argument is the flag's value. Of the commands below, the
+// first with such a flag decides.
 func takesNext(at *cli.Command, word string) bool {
 	name := strings.TrimLeft(word, "-")
 	if strings.Contains(name, "=") {
