@@ -1,1 +1,1 @@
-import{yn as e}from"./screen-000000000000.js";const{81:t,217:n,264:r}=self.klatchExports;function i({users:i}){let{names:a}=r();return n(`p`,{class:`leavers`,"data-testid":`leavers`},e.mayReturn(i.map(e=>t(a.titleOf(e))).join(`, `)))}export{i as LeaversNote};
+import{On as e}from"./screen-000000000000.js";const{32:t,86:n,108:r}=self.klatchExports;function i({users:i}){let{names:a}=r();return n(`p`,{class:`leavers`,"data-testid":`leavers`},e.mayReturn(i.map(e=>t(a.titleOf(e))).join(`, `)))}export{i as LeaversNote};

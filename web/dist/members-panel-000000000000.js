@@ -1,1 +1,1 @@
-const{214:e,217:r,264:n}=self.klatchExports;import{t}from"./scroll-place-000000000000.js";import{E as i}from"./screen-000000000000.js";function a(){let a=n().rooms.open.value;return t(`members`,`#members`,`.groups`),r(i,{key:a,id:a,close:e})}export{a as MembersPanel};
+const{86:e,108:r,138:n}=self.klatchExports;import{t}from"./scroll-place-000000000000.js";import{E as i}from"./screen-000000000000.js";function a(){let a=r().rooms.open.value;return t(`members`,`#members`,`.groups`),e(i,{key:a,id:a,close:n})}export{a as MembersPanel};

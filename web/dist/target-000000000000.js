@@ -1,1 +1,1 @@
-const{81:e,168:t}=self.klatchExports;var n=n=>t(n)===n.username?e(`@${n.username}`):`${e(t(n))} (${e(`@${n.username}`)})`;export{n as t};
+const{32:e,137:t}=self.klatchExports;var n=n=>t(n)===n.username?e(`@${n.username}`):`${e(t(n))} (${e(`@${n.username}`)})`;export{n as t};

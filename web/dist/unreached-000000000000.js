@@ -1,1 +1,1 @@
-import{t}from"./dialog-words-000000000000.js";const{81:e,209:n}=self.klatchExports;var r={onHeaders(r){let i=r.get(`Klatch-Unreached`);i&&n(t.unreachedNodes(e(i)))}};export{r as t};
+import{t}from"./dialog-words-000000000000.js";const{32:e,244:n}=self.klatchExports;var r={onHeaders(r){let i=r.get(`Klatch-Unreached`);i&&n(t.unreachedNodes(e(i)))}};export{r as t};

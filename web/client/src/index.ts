@@ -12,6 +12,7 @@ export { FileTooLargeError, hasCode, OfflineError, ServerError } from "./protoco
 export type * from "./protocol/types.ts";
 export { activityKey } from "./state/activity.ts";
 export { isAside } from "./state/aside.ts";
+export { askOf, withAsk, type AskOptions } from "./state/asks.ts";
 export { buttonsOf, withButtons, type Button } from "./state/buttons.ts";
 export type { SendStatus, UploadProgress } from "./state/entry.ts";
 export type { InboxFilter } from "./state/inbox-filter.ts";

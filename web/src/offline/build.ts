@@ -41,6 +41,9 @@ export interface NotificationData {
   threadOnly?: boolean;
   /** The link to the message: a fragment. */
   href: string;
+  /** The time of a reminder of an ask. It alerts again, and stays until the ask is answered. */
+  reminder?: number;
+  urgent?: boolean;
   /** The state of a call when it was pushed. */
   call?: "ringing" | "missed";
   /** What a push is about if not a message: "test", "sign_in" or "suspended". It then has no room and no message. */

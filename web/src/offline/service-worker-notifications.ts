@@ -74,8 +74,9 @@ async function show(e: Pushed, icon: string, ringer: Ringer): Promise<void> {
     const showMessage = async (): Promise<void> => {
       // The tag is the conversation. A new message in it alerts again, but not one that a page has shown, or the server repeats.
       const [shown] = await registration.getNotifications({ tag });
-      const isRepeat = (shown?.data as NotificationData | undefined)?.message === data.message || (await alerted()).includes(data.message);
-      const options = { body, icon, tag, timestamp, renotify: !isRepeat, silent: isRepeat || null, data };
+      const before = shown?.data as NotificationData | undefined;
+      const isRepeat = data.reminder ? before?.reminder === data.reminder : before?.message === data.message || (await alerted()).includes(data.message);
+      const options = { body, icon, tag, timestamp, renotify: !isRepeat, silent: isRepeat || null, data, ...(data.urgent && { requireInteraction: true }) };
       await registration.showNotification(title, options);
       await noteAlerted([data.message]);
     };

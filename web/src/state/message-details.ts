@@ -4,7 +4,7 @@
 // detail on screen is then requested again, and any other is forgotten. Unchanged ones stay in memory, so a row that
 // returns has its height at once. None is stored on disk.
 
-import { hasCode, type Message, type Notice, type Page, type Poll, type ServerPollResults } from "@klatch/client";
+import { askOf, hasCode, type Message, type Notice, type Page, type Poll, type ServerPollResults } from "@klatch/client";
 import { doublingDelay, type ChatStore, type ClientCore, type Part } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 
@@ -62,9 +62,9 @@ export class Detail<T = unknown> {
 
   /** Takes the totals of a poll. Options keep their places in an edit that keeps the votes. */
   count(totals: ServerPollResults): void {
-    const { version, closed, voters, votes } = (this.totals = totals);
+    const { version, closed, voters, votes, ask } = (this.totals = totals);
     const poll = this.result.peek() as Poll | null | undefined;
-    if (poll) this.result.value = { ...poll, version, closed, voters, options: votes.map((n, i) => ({ text: "", me: false, users: [], ...((n > 0 || poll.version === version) && poll.options[i]), votes: n })) } as T;
+    if (poll) this.result.value = { ...poll, ...(ask && { ask, owed: poll.owed && !closed }), version, closed, voters, options: votes.map((n, i) => ({ text: "", me: false, users: [], ...((n > 0 || poll.version === version) && poll.options[i]), votes: n })) } as T;
   }
 
   /** Requests it again as soon as it is on screen and the client is online. */
@@ -158,6 +158,7 @@ export class MessageDetails implements Part {
     // A new message has neither votes nor a preview yet.
     const begin = (suffix: string, result: unknown): void => void (this.get(n, suffix).result.peek() === undefined && this.get(n, suffix).set(result));
     if ((n.data as { klatch?: { poll?: unknown } | null } | null)?.klatch?.poll) begin("/poll", noVotes);
+    if (askOf(n)) begin("/poll", { ...noVotes, owed: mayAsk(n, store) });
     if (this.lastVotes.has(n.id)) this.change(this.get(n, "/poll"), this.lastVotes.get(n.id)!);
     if (this.mayHavePreview(n)) begin("/link-preview", {});
   }
@@ -187,6 +188,12 @@ export class MessageDetails implements Part {
     this.all.clear();
     this.lastVotes.clear();
   }
+}
+
+/** Reports whether a new ask names the user. */
+export function mayAsk(m: Message, store: ChatStore): boolean {
+  const named = m.mentions?.length ? m.mentions.includes(store.myId) : store.rooms.peek(m.room)?.direct === true;
+  return m.user !== store.myId && (named || m.everyone === true);
 }
 
 /** Returns what an event means for a message. */

@@ -49,7 +49,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   /** Returns what a room's rights follow from; "" if they can change without an event. */
   function factsOf(room: string): string {
     const r = store.rooms.peek(room);
-    return store.watching && r?.role && !r.direct && !r.slow_mode_s ? [store.me.peek()?.role, r.role, r.members, r.private, r.archived, r.announcement].join() : "";
+    return store.watching && r?.role && !r.direct && !r.slow_mode_s ? [store.me.peek()?.role, r.role, r.members, r.private, r.archived, r.announcement, r.thread_replies].join() : "";
   }
 
   function set(room: string, now?: KnownRights): void {
@@ -94,7 +94,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   const room = computed(() => {
     const r = store.rooms.get(open.value);
     const partners = r?.direct && store.people.members.get(r.id)?.filter((m) => m.id !== store.myId).map(({ id, left }) => [left, blocked.value.has(id), store.people.statusOf(id) === "offline"]); // as a disabled account is
-    return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, !r.archived, !r.announcement, r.slow_mode_s ?? 0].join() : "";
+    return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, !r.archived, !r.announcement, !r.thread_replies, r.slow_mode_s ?? 0].join() : "";
   });
   effect(() => (account.value ? untracked(() => load("")) : undefined));
   effect(() => (room.value ? untracked(() => load(open.value)) : undefined));

@@ -44,6 +44,9 @@ export function can(room: string, right: Right): boolean {
   return r.role ? ["react", "leave"].includes(right) || (!r.announcement && ["post", "edit_own", "delete_own"].includes(right)) : right === "join";
 }
 
+/** Reports whether the user may write in a room, or in a thread of it. */
+export const mayWrite = (room: string, root?: string): boolean => can(room, "post") || (Boolean(root) && can(room, "reply"));
+
 export const mayOnServer = (right: "invite" | "moderate" | "administer"): boolean => can("", right);
 
 /** Reports whether the user moderates or administers the server. An older node lists only the second. */

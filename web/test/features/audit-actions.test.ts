@@ -23,7 +23,7 @@ const { paths, components } = JSON.parse(readFileSync(`${root}/docs/openapi.json
 const resolved = (schema: Schema = {}): Schema => (schema.$ref ? resolved(components.schemas[schema.$ref.split("/").at(-1)!]) : schema);
 
 // Their AuditAs keeps them out of the log, or names another action.
-const unlogged = ["post_message", "change_message", "remove_room_ban", "check_calls", "trust_newcomers", "purge_newcomers", "import_users"];
+const unlogged = ["post_message", "ask", "change_message", "remove_room_ban", "check_calls", "trust_newcomers", "purge_newcomers", "import_users"];
 // They name an entry's objects, are not kept, or have entries of their own.
 const notDetails = ["user", "users", "owner", "room", "once", "add", "remove"];
 

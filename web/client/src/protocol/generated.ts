@@ -112,6 +112,8 @@ export interface AckResult {
   durability?: Durability;
   position?: string;
   ref?: number;
+  /** The write is stored, but that another node may have acted without it */
+  unconfirmed?: boolean;
 }
 
 /** The response to search, newest message first. A page may be short or empty although there are more */
@@ -143,6 +145,8 @@ export interface Activity {
   next: string | null;
   /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list: at most 1,000 rooms, those with the newest replies */
   rooms: RoomActivity[];
+  /** Has messages that wait for the user's answer, read or not: urgent ones first, then the newest. Only the first page has them: at most 20, and fewer if they are long */
+  asks?: Message[];
   /** Who wrote the messages, each once */
   users?: User[];
 }
@@ -154,6 +158,8 @@ export interface ActivityAck {
   next: string | null;
   /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list: at most 1,000 rooms, those with the newest replies */
   rooms: RoomActivity[];
+  /** Has messages that wait for the user's answer, read or not: urgent ones first, then the newest. Only the first page has them: at most 20, and fewer if they are long */
+  asks?: Message[];
   ref?: number;
   /** Who wrote the messages, each once */
   users?: User[];
@@ -237,6 +243,8 @@ export interface AdminRoom {
   published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
+  /** In an announcement room, members may post replies with thread_only */
+  thread_replies?: boolean;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -278,6 +286,32 @@ export interface AppendAck {
 export interface Arrival {
   /** Absent if the caller is not new, has arrived before, or shares no default room with anybody */
   room?: string;
+}
+
+/** The state of a message that needs an answer */
+export interface Ask {
+  kind: "acknowledge" | "approve";
+  /** How many must agree */
+  need: "one" | "all";
+  ends_at: string;
+  /** The number of people */
+  asked: number;
+  /** How many of them have answered only an earlier text */
+  void: number;
+  /** Declined after one refusal. It is closed or expired if the ask has ended without a decision */
+  outcome: "pending" | "acknowledged" | "approved" | "declined" | "closed" | "expired";
+  urgent?: boolean;
+}
+
+/** Says whom an ask would reach */
+export interface AskPreview {
+  asked: number;
+  /** How many of them quiet hours or a pause keep it from now. It is 0 if more than 250 are asked */
+  quiet: number;
+  /** At most 20 of those */
+  quiet_users: User[];
+  /** The caller may not send urgent messages */
+  no_urgent?: boolean;
 }
 
 /** An uploaded file that a message shows. Its id is that of the upload */
@@ -783,6 +817,13 @@ export interface ClientReadThread {
   ref?: number;
 }
 
+/** Notify those who have not answered an ask */
+export interface ClientRemind {
+  type: "remind";
+  id: string;
+  ref?: number;
+}
+
 /** Remove other users' reactions to a message */
 export interface ClientRemoveReactions {
   type: "remove_reactions";
@@ -852,7 +893,7 @@ export interface ClientSetNotificationSettings {
   ref?: number;
 }
 
-/** Mute a room, set its level, or mark it as unread or as a favorite. The result in its ack is RoomPreferences */
+/** Mute a room, set its level, allow urgent messages, or mark it as unread or as a favorite. The result in its ack is RoomPreferences */
 export interface ClientSetRoomPreferences {
   type: "set_room_preferences";
   room: string;
@@ -915,7 +956,7 @@ export interface ClientUnpin {
   ref?: number;
 }
 
-/** Cast, change or withdraw your vote */
+/** Cast, change or withdraw your vote, or your answer to an ask */
 export interface ClientVote {
   type: "vote";
   id: string;
@@ -1035,6 +1076,7 @@ export interface CreatedIncomingWebhook {
   /** The administrator who created it; absent for the operator */
   by?: string;
   label?: string;
+  other_rooms?: OtherRoom[];
 }
 
 /** Proof that the caller knows the account's password */
@@ -1463,6 +1505,8 @@ export interface InboxEntry {
   published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
+  /** In an announcement room, members may post replies with thread_only */
+  thread_replies?: boolean;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -1481,6 +1525,7 @@ export interface IncomingWebhook {
   /** The administrator who created it; absent for the operator */
   by?: string;
   label?: string;
+  other_rooms?: OtherRoom[];
 }
 
 /** All incoming webhooks */
@@ -1856,6 +1901,12 @@ export interface MessageVersion {
   data: unknown;
 }
 
+/** A page of the people who have not answered an ask */
+export interface MissingList {
+  items: User[];
+  next: string | null;
+}
+
 /** A page of the members whose display name or username looks like another */
 export interface NamesakeList {
   items: User[];
@@ -1894,6 +1945,22 @@ export interface NewAdminRoom {
   /** What people call the room, in any script; the name is derived from it unless it is given */
   title?: string;
   topic?: string;
+}
+
+/** A question from the server, as `klatch admin ask` posts it */
+export interface NewAsk {
+  /** Markdown. Names in it mention nobody, so it may quote what others have written */
+  text: string;
+  kind: "acknowledge" | "approve";
+  /** Has usernames, names of groups, or `room`. Each must stand for somebody who can answer */
+  people: string[];
+  /** Until it expires; default: 30 days, or one if it is urgent */
+  for_s?: number;
+  /** Default: one for an approval or an urgent ask, otherwise all */
+  need?: "one" | "all";
+  /** Makes a repeat harmless: unique in the room within a day */
+  nonce?: string;
+  urgent?: boolean;
 }
 
 /** An upload to show with a message */
@@ -2314,6 +2381,18 @@ export interface OperationStats {
   seconds: number;
 }
 
+/** A room that a payload's channel may choose */
+export interface OtherRoom {
+  id: string;
+  name: string;
+}
+
+/** The rooms that a webhook may post to, beside its own */
+export interface OtherRooms {
+  /** Replaces the earlier list. Each is an id, a name, or `key:` and a key */
+  rooms: string[];
+}
+
 /** A URL that receives events */
 export interface OutgoingWebhook {
   id: string;
@@ -2566,7 +2645,7 @@ export interface PeerStats {
 }
 
 /** A row of the table of who may do what; see docs/run/admin.md#permissions. Later versions may add some */
-export type Permission = "create_rooms" | "invite" | "add_members" | "upload" | "start_direct" | "notify_many" | "edit_own" | "delete_own" | "rename" | "choose_name" | "delete_account" | "delete_messages";
+export type Permission = "create_rooms" | "invite" | "add_members" | "upload" | "start_direct" | "notify_many" | "send_urgent" | "edit_own" | "delete_own" | "rename" | "choose_name" | "delete_account" | "delete_messages";
 
 /** Sets one row of the table */
 export interface PermissionChange {
@@ -2678,7 +2757,7 @@ export interface PlacedHold {
   warning?: string;
 }
 
-/** A poll with its results, without the votes of users whom the reader blocks */
+/** A poll with its results, without the votes of users whom the reader blocks. It may also be an ask: then the question is empty, the options are `acknowledge`, or `approve` and `decline`, and all answers count */
 export interface Poll {
   question: string;
   options: PollOption[];
@@ -2688,6 +2767,9 @@ export interface Poll {
   voters: number;
   /** Changes with the text; earlier votes count only after editPoll */
   version: string;
+  ask?: Ask;
+  /** The ask waits for the reader's answer */
+  owed?: boolean;
   /** Some have voted while the question had another text */
   reworded?: boolean;
   /** The reader has voted while the question or an option had another text */
@@ -2716,7 +2798,7 @@ export interface PollOption {
 
 /** One user's choice */
 export interface PollVote {
-  /** Counted from 0; none withdraws the vote */
+  /** Counted from 0; none withdraws the vote. In an ask, 0 acknowledges or approves, and 1 declines */
   options: number[];
   /** If set, the vote is refused unless the poll still has this version */
   version?: string;
@@ -3007,6 +3089,12 @@ export interface ReactionUsers {
   users: User[];
 }
 
+/** A page of the users who reacted with one emoji */
+export interface ReactorList {
+  items: User[];
+  next: string | null;
+}
+
 /** The newest message that has been read */
 export interface ReadMark {
   id: string;
@@ -3160,7 +3248,7 @@ export interface RetentionRoom {
 }
 
 /** Something that a user may do; see docs/reference/permissions.md. Later versions may add some */
-export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_private" | "make_public" | "add_members" | "set_roles" | "remove_members" | "archive_room" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "invite" | "moderate" | "administer";
+export type Right = "read" | "join" | "leave" | "post" | "reply" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_private" | "make_public" | "add_members" | "set_roles" | "remove_members" | "archive_room" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "invite" | "moderate" | "administer";
 
 /** What the server would let the caller do */
 export interface Rights {
@@ -3236,6 +3324,8 @@ export interface Room {
   published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
+  /** In an announcement room, members may post replies with thread_only */
+  thread_replies?: boolean;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -3326,6 +3416,8 @@ export interface RoomPreferences {
   muted?: boolean;
   /** The user has marked what follows it as unread. Read markers only move forward */
   read_up_to?: string;
+  /** Urgent messages pass quiet hours, a pause, a mute and the level */
+  urgent?: boolean;
 }
 
 /** Changes the fields that it has */
@@ -3335,6 +3427,7 @@ export interface RoomPreferencesChange {
   muted?: boolean;
   /** An id; empty: no longer marked as unread */
   read_up_to?: string;
+  urgent?: boolean;
 }
 
 /** How long a room keeps messages. In all its times 0 means forever */
@@ -3374,6 +3467,8 @@ export interface Rules {
   announcement: boolean;
   slow_mode_s: number;
   members_manage?: boolean;
+  /** Absent unless it is an announcement room */
+  thread_replies?: boolean;
 }
 
 /** Lists the rules of a room to change */
@@ -3384,6 +3479,8 @@ export interface RulesChange {
   members_manage?: boolean;
   /** How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait */
   slow_mode_s?: number;
+  /** Lets the members of an announcement room post replies with thread_only, which mention at most 20 people */
+  thread_replies?: boolean;
 }
 
 /** A page of saved messages */
@@ -3506,6 +3603,15 @@ export interface ServerActivityChanged {
   crowd?: boolean;
   /** Confirms that the user follows the thread, so a client may count the reply itself. Without it they may still do */
   following?: boolean;
+}
+
+/** An urgent ask was posted or repeated, or its asker has sent a reminder. It concerns those who still owe an answer */
+export interface ServerAskReminded {
+  type: "ask_reminded";
+  room: string;
+  id: string;
+  /** Of the latest reminder */
+  at: string;
 }
 
 /** Tells a user's own sessions that they have blocked or unblocked a user or a room. Unread counts, activity and inbox may have changed: fetch them again */
@@ -3824,14 +3930,14 @@ export interface ServerPinChanged {
   by?: string;
 }
 
-/** The results of a poll may have changed: request them again */
+/** The results of a poll or an ask may have changed: request them again */
 export interface ServerPollChanged {
   type: "poll_changed";
   room: string;
   id: string;
 }
 
-/** The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users */
+/** The totals of a poll or an ask. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users */
 export interface ServerPollResults {
   type: "poll_results";
   room: string;
@@ -3841,6 +3947,7 @@ export interface ServerPollResults {
   voters: number;
   /** Of each option */
   votes: number[];
+  ask?: Ask;
 }
 
 /** The response to ping */
@@ -3972,6 +4079,8 @@ export interface ServerRoomCreated {
   published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
+  /** In an announcement room, members may post replies with thread_only */
+  thread_replies?: boolean;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -3986,7 +4095,7 @@ export interface ServerRoomDeleted {
 /** The user has changed a preference for a room, on any device */
 export interface ServerRoomPreferencesChanged {
   type: "room_preferences_changed";
-  field: "level" | "muted" | "read_up_to" | "favorite";
+  field: "level" | "muted" | "read_up_to" | "favorite" | "urgent";
   room: string;
   /** The sidebar lists it first */
   favorite?: boolean;
@@ -3996,6 +4105,8 @@ export interface ServerRoomPreferencesChanged {
   muted?: boolean;
   /** The user has marked what follows it as unread. Read markers only move forward */
   read_up_to?: string;
+  /** Urgent messages pass quiet hours, a pause, a mute and the level */
+  urgent?: boolean;
 }
 
 /** A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second */
@@ -4022,6 +4133,8 @@ export interface ServerRoomUpdated {
   published_from?: string;
   /** How many seconds a member must wait between posts */
   slow_mode_s?: number;
+  /** In an announcement room, members may post replies with thread_only */
+  thread_replies?: boolean;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -4346,6 +4459,23 @@ export interface ValidInvite {
   setup: boolean;
 }
 
+/** A user who has voted or answered */
+export interface Voter {
+  user: User;
+  /** Counted from 0 */
+  options: number[];
+  /** Of those options */
+  texts: string[];
+  /** Of an answer to an ask */
+  at?: string;
+}
+
+/** A page of voters */
+export interface VoterList {
+  items: Voter[];
+  next: string | null;
+}
+
 /** What a client has on screen, by id. What the user may not see is ignored */
 export interface WatchList {
   /** Adds linked messages and new names in large rooms, and the new names of users */
@@ -4416,6 +4546,7 @@ export type ClientFrame =
   | ClientReact
   | ClientRead
   | ClientReadThread
+  | ClientRemind
   | ClientRemoveReactions
   | ClientReport
   | ClientReports
@@ -4439,6 +4570,7 @@ export type ClientFrame =
 export type ServerFrame =
   | ServerAck
   | ServerActivityChanged
+  | ServerAskReminded
   | ServerBlockChanged
   | ServerCallChanged
   | ServerCategoriesChanged

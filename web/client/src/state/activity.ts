@@ -1,6 +1,7 @@
 // What the server last said about the user's activity, and how events and the user's own reading change it.
 
 import type { Activity, ActivityEntry, Counts, Message, Notice, Room, ServerMessageEdited, ServerMessagesExpired, ThreadState } from "../protocol/types.ts";
+import { askOf } from "./asks.ts";
 import { deleted, edited, editOf, withData } from "./early-updates.ts";
 import { ownCounts } from "./rooms.ts";
 
@@ -166,6 +167,7 @@ export function isOutdatedBy(list: ActivityList, n: Notice, previous: Notice | u
 function changesMention(list: ActivityList, n: ServerMessageEdited, me: string): boolean {
   const before = list.items.find((e) => e.kind === "mention" && e.message.id === n.id)?.message;
   if (!before) return n.user !== me && (mentions(n, me) || (!covers(list, n.id) && hasUnlisted(list, n.room)));
+  if (askOf(before)) return true; // it may wait for an answer again
   return !mentions(n, me) || Boolean(before.mentions?.includes(me)) !== Boolean(n.mentions?.includes(me));
 }
 

@@ -24,7 +24,7 @@ const maxMentioned = 20; // more are a group
 const personal = /^(activity|thread|seen|room_preferences|poll|link_preview)_changed/;
 const serverWide = /^(groups|emoji|categories|community|retention|profile|user)_/;
 /** Frequent events that show nothing new. They must not decide on the loads of the event before them. */
-const neutral = /^(read$|seen|activity|thread_changed|checkpoint|typing|presence|signal|delta|poll_results|profile|user_)/;
+const neutral = /^(read$|seen|activity|thread_changed|checkpoint|typing|presence|signal|delta|poll_results|ask_reminded|profile|user_)/;
 
 export class CrowdGate {
   /** Whether the server has more accounts than a small room has members. */

@@ -92,9 +92,9 @@ export class Rooms {
   }
 
   /** Takes the fields that are the same for every member. */
-  setFacts({ id, name, title = "", topic, private: hidden, direct, members, archived = false, default: open = false, avatar = "", announcement = false, slow_mode_s = 0, published_from = "", data }: RoomFacts): void {
+  setFacts({ id, name, title = "", topic, private: hidden, direct, members, archived = false, default: open = false, avatar = "", announcement = false, thread_replies = false, slow_mode_s = 0, published_from = "", data }: RoomFacts): void {
     this.revise(id);
-    this.all.update(id, (r) => ({ ...r, name, title, topic, private: hidden, direct, members, archived, default: open, avatar, announcement, slow_mode_s, published_from, data }));
+    this.all.update(id, (r) => ({ ...r, name, title, topic, private: hidden, direct, members, archived, default: open, avatar, announcement, thread_replies, slow_mode_s, published_from, data }));
   }
 
   setRole(id: string, role: RoomRole): void {

@@ -51,6 +51,8 @@ export class ActivityLoader implements Part {
   readonly entries: ReadonlySignal<readonly ActivityEntry[]>;
   /** The number of loaded entries that are unread. A mention that is also its thread's last reply counts once. */
   readonly unread = computed(() => new Set(this.entries.value.filter((e) => e.unread).map((e) => e.message.id)).size);
+  /** The messages that waited for the user's answer at the last response. */
+  readonly asks = signal<readonly Message[]>([]);
   readonly hasMore = computed(() => this.list.value.next !== null);
   /** On a large server, loads few entries beyond the unread ones until `more` is called, and a root may have only its id. */
   brief = false;
@@ -214,6 +216,7 @@ export class ActivityLoader implements Part {
     this.size = pageSize;
     this.loaded.value = false;
     this.list.value = noActivity;
+    this.asks.value = [];
     for (const { stored } of this.unsent.values()) stored.resolve();
     for (const part of [this.watchedStates, this.read, this.unsent, this.counter, this.rewound, this.joining]) part.clear();
   }
@@ -421,6 +424,7 @@ export class ActivityLoader implements Part {
         const page = (await connection.request({ type: "activity", limit: pageSize, ...(list.next ? { after: list.next } : this.isBrief && { brief: true }) })) as ActivityAck;
         if (!isCurrent()) return;
         this.core.lookup.authorsOf({ items: [], users: page.users ?? [] });
+        if (!list.next) this.asks.value = page.asks ?? [];
         const keys = new Set(list.items.map(activityKey)); // a thread moves down when its last reply is deleted
         list = { items: [...list.items, ...page.items.filter((e) => !keys.has(activityKey(e)))], next: page.next, rooms: page.rooms };
       }

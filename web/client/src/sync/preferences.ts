@@ -22,6 +22,8 @@ export interface RoomPreference {
   /** The user has marked everything after this id as unread; "" removes the mark. */
   readonly readUpTo?: string;
   readonly favorite?: boolean;
+  /** Urgent messages pass quiet hours, a pause and a mute. */
+  readonly urgent?: boolean;
 }
 
 /** A change of the account's settings. null removes a field. */
@@ -143,7 +145,7 @@ export class Preferences implements Part {
 
   private async fetch(): Promise<PreferenceValues> {
     const { notifications, rooms } = await this.core.api.request<Wire>("GET", "/me/preferences");
-    return Object.assign(flattenSettings(notifications), ...rooms.map(({ room, level, muted, favorite, read_up_to }) => flatten(room, { level, muted, favorite, readUpTo: read_up_to })));
+    return Object.assign(flattenSettings(notifications), ...rooms.map(({ room, level, muted, favorite, urgent, read_up_to }) => flatten(room, { level, muted, favorite, urgent, readUpTo: read_up_to })));
   }
 
   private async send(key: string, value: unknown): Promise<PreferenceValues> {

@@ -66,6 +66,14 @@ export function bindApi(http: Http) {
       const zone = { time_zone: new Intl.DateTimeFormat().resolvedOptions().timeZone, utc_offset: -new Date().getTimezoneOffset() }; // the offset counts if the server lacks the zone
       return request<wire.SearchPage>("GET", `/search${query({ q, ...zone, ...page })}`, undefined, options);
     },
+    /** The state of a poll or an ask. Set `confirmed` before you act on an approval: the node then has the answers of a cluster's majority. */
+    poll: (room: string, id: string, confirmed?: boolean) => get<wire.Poll>(`${messagePath(room, id)}/poll`, { confirmed }),
+    /** Votes, or answers an ask: option 0 acknowledges or approves, and 1 declines. */
+    vote: (room: string, id: string, vote: wire.PollVote) => request<void>("PUT", `${messagePath(room, id)}/poll/vote`, vote),
+    voters: (room: string, id: string, page?: ListQuery) => get<wire.VoterList>(`${messagePath(room, id)}/poll/voters`, page),
+    /** Who has not answered an ask. Only the asker and moderators may see that. */
+    missing: (room: string, id: string, page?: ListQuery) => get<wire.MissingList>(`${messagePath(room, id)}/poll/missing`, page),
+    remind: (room: string, id: string) => request<void>("POST", `${messagePath(room, id)}/poll/remind`),
     /** Posts once, without the retries of `Client.send`. */
     post: (room: string, message: wire.NewMessage) => request<wire.Message>("POST", `${roomPath(room)}/messages`, message),
     /** Replaces the slash commands of a bot. */

@@ -7,6 +7,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/dialog-words.ts";
 import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
+import { owedAsks } from "../../state/asks.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { partnerIn } from "../../state/direct-rooms.ts";
@@ -20,11 +21,14 @@ import { pastTime } from "../../text/brief-time.ts";
 import { fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
+import { lazy } from "../../ui/lazy.tsx";
 import { useScrollPlace } from "../../ui/scroll-place.ts";
 import { UserTag } from "../../ui/user-tag.tsx";
 import { eventText } from "../timeline/event-text.tsx";
 import { filter, filtered, Filters } from "./filters.tsx";
 import { markActivityRead } from "./read-all.ts";
+
+const OwedList = lazy(async () => (await import("../asks/owed-list.tsx")).OwedList);
 
 const loadAhead = 600; // pixels before the end
 const keepPages = 60_000; // after the view is left
@@ -54,7 +58,7 @@ export function Activity() {
     };
     return () => void (forgetting = setTimeout(forget, keepPages));
   }, []);
-  const hasEntries = activity?.loaded.value && activity.entries.value.length + direct.length > 0;
+  const hasEntries = activity?.loaded.value && activity.entries.value.length + direct.length + owedAsks.value.length > 0;
   return (
     <main class="room activity" data-testid="activity">
       <header class="room-head">
@@ -123,6 +127,7 @@ function List({ activity }: { activity: ActivityLoader }) {
   };
   return (
     <div ref={view} class="entries" tabIndex={-1} onScroll={look} onKeyDown={moveByKeys}>
+      {owedAsks.value.length > 0 && <OwedList />}
       <ul>
         {direct.map((r, i) => (
           <DirectEntry key={r.id} chat={chat} room={r} withText={i < maxDirectTexts} />
@@ -132,7 +137,7 @@ function List({ activity }: { activity: ActivityLoader }) {
         ))}
       </ul>
       <p class="hint" role="status">
-        {error ? errorText(error) : activity.loadingMore.value ? words.loading : !activity.hasMore.value && shown.length + direct.length === 0 && words.activityFilters.none}
+        {error ? errorText(error) : activity.loadingMore.value ? words.loading : !activity.hasMore.value && shown.length + direct.length + owedAsks.value.length === 0 && words.activityFilters.none}
       </p>
       {pauses && (
         <button type="button" onClick={lookFurther}>

@@ -2,6 +2,7 @@
 
 import { ownCounts, type Room } from "@klatch/client";
 import { words } from "../../i18n/words.ts";
+import { owedAsks } from "../../state/asks.ts";
 import { useChat } from "../../state/context.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { activityHref, home, route, unreadHref } from "../../state/route.ts";
@@ -35,7 +36,8 @@ function Unavailable() {
 
 export function ActivityLink() {
   const { activity, roomPreferences } = useChat();
-  const unread = (activity.value?.unread.value ?? 0) + roomPreferences.unreadDirect.value.length;
+  const owed = owedAsks.value.filter(({ id }) => !activity.value?.entries.value.some((e) => e.unread && e.message.id === id));
+  const unread = (activity.value?.unread.value ?? 0) + owed.length + roomPreferences.unreadDirect.value.length;
   const n = shownUnread(unread);
   return (
     <>

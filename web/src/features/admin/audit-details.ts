@@ -26,6 +26,7 @@ const labels = (): Texts => ({
   ...words.audit.fields,
   admin: words.administrator,
   announcement: words.announcements,
+  thread_replies: common.threadReplies,
   archived: words.archived,
   bot: common.bot,
   case: words.holds.case,

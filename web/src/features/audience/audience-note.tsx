@@ -25,7 +25,7 @@ export function AudienceNote({ room }: { room: string }) {
   }
   const guests = knownRights.value[room]?.guests ?? 0;
   const hasOtherGuests = guests > Number(isGuest());
-  if (!hasOtherGuests || !can(room, "post")) return null;
+  if (!hasOtherGuests || !(can(room, "post") || can(room, "reply"))) return null;
   return (
     <p class="audience-note" data-testid="guests">
       <Icon name="eye" />

@@ -5,7 +5,9 @@ import { linkedMessage } from "../../markdown/message-link.ts";
 import { useChat } from "../../state/context.ts";
 import { MessageDetails } from "../../state/message-details.ts";
 import { can } from "../../state/rights.ts";
+import { lazy } from "../../ui/lazy.tsx";
 import { addStyles } from "../../ui/styles.ts";
+import { hasAskCard } from "../asks/has-card.ts";
 import { ballotOf } from "../polls/ballot.ts";
 import { PollCard } from "../polls/poll-card.tsx";
 import css from "./cards.css?inline";
@@ -17,6 +19,8 @@ addStyles(css);
 
 const maxQuotations = 3;
 
+const AskCards = lazy<{ message: Message }>(async () => (await import("../asks/ask-card.tsx")).AskCards);
+
 export function Cards({ message: m, goTo }: { message: Message; goTo: (id: string) => void }) {
   const { client, store } = useChat();
   const { previewsOff } = client.core.part(MessageDetails);
@@ -27,6 +31,7 @@ export function Cards({ message: m, goTo }: { message: Message; goTo: (id: strin
   return (
     <>
       {ballot && <PollCard message={m} ballot={ballot} mayClose={manages} />}
+      {hasAskCard(m) && <AskCards message={m} />}
       {quoted.slice(-maxQuotations).map((href) => (
         <Quotation key={href} href={href} shownIn={m.room} goTo={goTo} />
       ))}

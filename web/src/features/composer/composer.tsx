@@ -1,6 +1,6 @@
 // Where messages are written.
 
-import type { Draft, Message } from "@klatch/client";
+import { withAsk, type Draft, type Message } from "@klatch/client";
 import { timelineKey } from "@klatch/client/core";
 import { signal, untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
 import type { RefObject } from "preact";
@@ -9,10 +9,11 @@ import { words } from "../../i18n/words.ts";
 import { withCustomEmoji } from "../../markdown/shortcodes.tsx";
 import { summary } from "../../markdown/summary.ts";
 import { placeOf } from "../../offline/drafts.ts";
+import { askDrafts, setAskDraft } from "../../state/asks.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { mayUpload } from "../../state/rights.ts";
+import { can, mayUpload } from "../../state/rights.ts";
 import { isolated } from "../../text/isolate.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -89,7 +90,7 @@ export function Composer({ room, root, label, input, insertion, posted, edit }: 
   const takeFiles = (files: ArrayLike<File>): void => attach(chat, place, files);
 
   const deliver = (message: Draft, to?: string): void => {
-    const sent = chat.client.send(room, { ...message, ...(root ? { replyTo: root, threadOnly: !drafts.alsoInRoom(place) } : { replyTo: to || undefined }) });
+    const sent = chat.client.send(room, { ...message, ...(root ? { replyTo: root, threadOnly: !drafts.alsoInRoom(place) || can(room, "reply") } : { replyTo: to || undefined }) });
     assistant?.sent(sent, place);
     drafts.setAlsoInRoom(place, false);
     posted();
@@ -104,7 +105,14 @@ export function Composer({ room, root, label, input, insertion, posted, edit }: 
     if (!text.trim() && !attachments?.length) return false;
     // A reply to a reply would start a thread of its own, so in a thread it names the root and quotes the other.
     const quote = to && to !== root ? quoting(to) : undefined;
-    deliver({ body: body.trim(), attachments, held, data: voice ? { klatch: { ...quote?.klatch, voice } } : quote }, to);
+    const data = voice ? { klatch: { ...quote?.klatch, voice } } : quote;
+    const ask = import.meta.env.WIDGET ? undefined : askDrafts.peek()[place];
+    if (ask?.problem?.of === text) {
+      chat.report(ask.problem.text);
+      return false;
+    }
+    deliver({ body: body.trim(), attachments, held, data: ask ? withAsk(ask.options, data) : data }, to);
+    if (ask) setAskDraft(place, undefined);
     const typed = draft.peek();
     if (drafts.get(place) === typed && typed.startsWith(text)) drafts.set(place, typed.slice(text.length));
     draft.value = drafts.get(place); // or another tab's newer draft
@@ -181,7 +189,7 @@ export function Composer({ room, root, label, input, insertion, posted, edit }: 
   };
   const write = (text: string): void => {
     setDraft(text);
-    if (text) chat.client.sendTyping(room, root);
+    if (text && !can(room, "reply")) chat.client.sendTyping(room, root);
     typedEarly.current = !assistant;
   };
   const form = (

@@ -5,6 +5,7 @@ import type { Signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { isInCodeBlock } from "../../markdown/open-code.ts";
+import { askDrafts } from "../../state/asks.ts";
 import { useChat } from "../../state/context.ts";
 import { everyoneNames } from "../../text/everyone.ts";
 import { isolated } from "../../text/isolate.ts";
@@ -18,6 +19,7 @@ import { previewShown } from "./preview-shown.ts";
 import { countdown } from "./slow-mode.ts";
 
 const LateMentions = lazy(async () => (await import("./late-mentions.tsx")).LateMentions);
+const AskNote = /* @__PURE__ */ lazy(async () => (await import("../asks/ask-note.tsx")).AskNote);
 const Preview = lazy(async () => (await import("./preview.tsx")).Preview);
 const Outsiders = /* @__PURE__ */ lazy(async () => (await import("../people/outsiders.tsx")).Outsiders);
 
@@ -49,6 +51,7 @@ export function Hints({ room, place, text, wait, tick, sent, late }: HintsProps)
           {words.slowModeWait(countdown(wait))}
         </p>
       )}
+      {!import.meta.env.WIDGET && place && askDrafts.value[place] && <AskNote room={room} place={place} text={text} />}
       <div aria-live="polite">
         {!import.meta.env.WIDGET && sent && <Outsiders key={sent.id} sent={sent} />}
         {late?.value && <LateMentions late={late} />}

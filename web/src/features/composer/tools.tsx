@@ -1,12 +1,14 @@
 // The composer's tools beyond files and emoji. A phone has them all behind one button.
 
+import type { AskOptions } from "@klatch/client";
 import { signal, useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { formats } from "../../markdown/formatting.ts";
 import { remember, remembered } from "../../offline/local-storage.ts";
+import { askDrafts, setAskDraft } from "../../state/asks.ts";
 import { errorText } from "../../state/error-text.ts";
-import { mayUpload } from "../../state/rights.ts";
+import { isGuest, mayUpload } from "../../state/rights.ts";
 import { onTouch } from "../../ui/keyboard.ts";
 import { openLazyDialog, openLazyMenu } from "../../ui/lazy-dialog.ts";
 import { IconButton } from "../../ui/lazy-icon.tsx";
@@ -47,12 +49,19 @@ export function Tools({ assistant, take, post, draft }: ToolsProps) {
   const recording = useSignal<{ Recorder: typeof Recorder } | null>(null);
   useLayoutEffect(() => catchStrayKeys(assistant.input.current!), [assistant]);
   const createPoll = (): void => void (assistant.holdsBack() || openLazyDialog(() => import("../polls/new-poll.tsx"), ({ NewPoll }) => <NewPoll post={post} />));
+  const ask = (options: AskOptions): void => {
+    if (draft) setAskDraft(draft.place, { options: { ...askDrafts.peek()[draft.place]?.options, ...options } });
+    assistant.input.current?.focus();
+  };
   const record = (): void => void loadRecorder().then((m) => (recording.value = m), (e: unknown) => toast(errorText(e)));
   const items: (MenuItem | false)[] = [
     mayUpload() && onTouch.value && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
     mayUpload() && canRecord() && { icon: "microphone", label: words.recordVoice, run: record },
     !import.meta.env.WIDGET && { icon: "poll", label: words.createPoll, run: createPoll },
-    !import.meta.env.WIDGET && draft && { icon: "clock", label: words.scheduled.sendLater, run: () => (draft.hasFiles ? toast(words.scheduled.noFiles) : sendLater(draft)) },
+    !import.meta.env.WIDGET && { icon: "check", label: words.askAcknowledgement, run: () => ask({ kind: "acknowledge" }) },
+    !import.meta.env.WIDGET && { icon: "shield", label: words.askApproval, run: () => ask({ kind: "approve" }) },
+    !import.meta.env.WIDGET && !isGuest() && { icon: "megaphone", label: words.urgent, run: () => ask({ urgent: true }) },
+    !import.meta.env.WIDGET && draft && !askDrafts.value[draft.place] && { icon: "clock", label: words.scheduled.sendLater, run: () => (draft.hasFiles ? toast(words.scheduled.noFiles) : sendLater(draft)) },
     (import.meta.env.WIDGET || onTouch.value) && { icon: "format", label: words.formatting, run: toggleBar },
     { icon: "eye", label: previewShown.value ? words.closePreview : words.preview, run: togglePreview },
   ];

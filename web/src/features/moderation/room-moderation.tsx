@@ -23,20 +23,22 @@ const intervals = [0, 5, 10, 30, 60, 300, 900, 3600, 21_600]; // seconds
 export function RoomRules({ chat, room: r }: { chat: Chat; room: Room }) {
   const slow = r.slow_mode_s ?? 0;
   const waits = [...new Set([...intervals, slow])].sort((a, b) => a - b);
-  const fields: Field[] = [
+  const fields = (v: Values): Field[] => [
     { name: "members_manage", label: words.membersManage, type: "checkbox", value: String(knownRights.value[r.id]?.members_manage ?? false) },
     { name: "announcement", label: words.announcementRoom, type: "checkbox", value: String(r.announcement ?? false), hint: words.announcementHint },
+    ...(v["announcement"] === "true" ? [{ name: "thread_replies", label: words.threadReplies, type: "checkbox", value: String(r.thread_replies ?? false) } satisfies Field] : []),
     { name: "slow_mode", label: words.slowModeLabel, value: String(slow), hint: words.slowModeHint, options: waits.map((s) => [String(s), s ? durationText(s) : words.slowModeOff]) },
   ];
-  const save = async (_: Values, { members_manage, announcement, slow_mode }: Values): Promise<void> => {
+  const save = async (_: Values, { members_manage, announcement, thread_replies, slow_mode }: Values): Promise<void> => {
     const wanted: RulesChange = {
       ...(members_manage && { members_manage: members_manage === "true" }),
       ...(announcement && { announcement: announcement === "true" }),
+      ...(thread_replies && { thread_replies: thread_replies === "true" }),
       ...(slow_mode && { slow_mode_s: Number(slow_mode) }),
     };
     if (Object.keys(wanted).length === 0) return;
     const rules = await api.request<Rules>("PATCH", `/rooms/${r.id}/rules`, wanted);
-    chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), ...rules });
+    chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), thread_replies: false, ...rules });
   };
   return (
     <Section title={words.roomPermissions}>

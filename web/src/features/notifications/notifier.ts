@@ -11,6 +11,7 @@ import type { NotificationData } from "../../offline/build.ts";
 import { remembered } from "../../offline/local-storage.ts";
 import { isWatched, mayBeWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
+import { owedAsks } from "../../state/asks.ts";
 import { notifying, notifyingText } from "../../state/preferences.ts";
 import { route } from "../../state/route.ts";
 import { announced, callFeature } from "../calls/slot.ts";
@@ -165,10 +166,11 @@ export class Notifier {
   }
 
   /** Reports whether a notification's message is read, on any device, or no longer the user's to read. */
-  private isDone({ room, message, thread, threadOnly }: NotificationData): boolean {
+  private isDone({ room, message, thread, threadOnly, reminder }: NotificationData): boolean {
     const { phase, store } = this.chat;
     const r = store.rooms.peek(room);
     if (phase.peek() === "out") return true;
+    if (reminder && owedAsks.peek().some(({ id }) => id === message)) return false;
     if (announced.get(room)?.ring && announced.get(room)?.id === message) return false;
     if (!r?.role) return store.connection.peek() === "online";
     if (this.unseenEnds.has(message) && r.last_read <= message) return false;
@@ -186,7 +188,7 @@ export class Notifier {
     const closeGone = (isGone: (data: NotificationData) => boolean): void => (isEnabled() ? closeIf(isGone) : this.unseen.removeWhere((m) => isGone(dataOf(m))));
     const close = throttle(closeInterval, () => closeIf((data) => this.isDone(data)));
     effect(() => {
-      void [chat.phase.value, chat.store.connection.value, chat.store.rooms.joined.value, this.activity.entries.value];
+      void [chat.phase.value, chat.store.connection.value, chat.store.rooms.joined.value, this.activity.entries.value, owedAsks.value];
       untracked(close);
     });
     chat.blocked.subscribe((blocked) => this.unseen.removeWhere((m) => blocked.has(m.user)));

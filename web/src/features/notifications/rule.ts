@@ -1,6 +1,6 @@
 // Who is notified of what. The server decides the same for pushed notifications (docs/build/notifications.md).
 
-import { isAside, type Message, type NotificationSettings } from "@klatch/client";
+import { isAside, type Message, type NotificationSettings, type Room } from "@klatch/client";
 import type { Chat } from "../../state/chat.ts";
 import { personalOf } from "../../state/personal.ts";
 
@@ -13,11 +13,10 @@ export function isMention(me: string, m: Message): boolean {
 /** Reports whether a message notifies the user. `follows` is only asked if the thread of a reply decides. */
 export async function notifies(chat: Chat, m: Message, follows: (root: string) => Promise<boolean>): Promise<boolean> {
   const { store, roomPreferences } = chat;
-  if (personalOf(chat).pausedUntil.peek()) return false;
   const r = store.rooms.peek(m.room);
   if (!r || m.user === store.myId || m.deleted || chat.blocked.peek().has(m.user) || store.now() - Date.parse((m.stream && m.edited_at) || m.at) > newsFor) return false;
   const level = roomPreferences.account.levelOf(r);
-  if (level === "nothing" || isQuiet(roomPreferences.account.settings.peek().quiet_hours, store.now())) return false;
+  if (isSilenced(chat, r)) return false;
   const muted = roomPreferences.byRoom.peek()[r.id]?.muted;
   if (!muted && (isMention(store.myId, m) || (level === "all" && !isAside(m) && !m.event))) return true;
   const root = m.reply_to;
@@ -30,6 +29,12 @@ export async function notifies(chat: Chat, m: Message, follows: (root: string) =
   } catch {
     return follows(root); // as without a connection
   }
+}
+
+/** Reports whether a pause, quiet hours or its level silence a room now. */
+export function isSilenced(chat: Chat, room: Room): boolean {
+  const { account } = chat.roomPreferences;
+  return Boolean(personalOf(chat).pausedUntil.peek()) || account.levelOf(room) === "nothing" || isQuiet(account.settings.peek().quiet_hours, chat.store.now());
 }
 
 /** Reports whether a time is within the quiet hours. They include `from`, exclude `to`, and may span midnight. */

@@ -76,14 +76,16 @@ function chosenHours({ "quiet-from": from = "", "quiet-to": to = "", "quiet-days
 }
 
 export function RoomNotifications({ chat: { roomPreferences }, room: r }: { chat: Chat; room: Room }) {
-  const { level = "default", muted = false } = roomPreferences.byRoom.value[r.id] ?? {};
+  const { level = "default", muted = false, urgent = false } = roomPreferences.byRoom.value[r.id] ?? {};
   const offered = (["default", ...levels] as const).filter((l) => l !== "nothing" || l === level); // Mute does that; other clients may have set it
   const hint = level === "default" ? words.defaultLevel(words.levels[roomPreferences.account.levelOf(r)]) : "";
   const fields: Field[] = [
     { name: "level", label: words.notifyOf, type: "radio", value: level, options: offered.map((l) => [l, words.levels[l]]), hint },
     { name: "muted", label: words.mute, type: "checkbox", value: String(muted), hint: words.muteHint },
+    { name: "urgent", label: words.asks.allowUrgent, type: "checkbox", value: String(urgent), hint: words.asks.allowUrgentHint },
   ];
-  const save = async (_: Values, { level, muted }: Values): Promise<void> => roomPreferences.set(r.id, { ...(level && { level: level as Level }), ...(muted && { muted: muted === "true" }) });
+  const save = async (_: Values, { level, muted, urgent }: Values): Promise<void> =>
+    roomPreferences.set(r.id, { ...(level && { level: level as Level }), ...(muted && { muted: muted === "true" }), ...(urgent && { urgent: urgent === "true" }) });
   return (
     <Section title={words.notifications}>
       {notifying.value === "off" && <p class="soft">{words.notifyOff}</p>}

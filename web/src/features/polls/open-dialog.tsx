@@ -6,3 +6,5 @@ import { openLazyDialog } from "../../ui/lazy-dialog.ts";
 export const isClosed = (chat: Chat, poll: Message): boolean => Boolean((chat.client.core.part(MessageDetails).get(poll, "/poll").result.value as Poll | undefined)?.closed);
 
 export const editPoll = (m: Message): void => openLazyDialog(() => import("./edit-poll.tsx"), ({ EditPoll }) => <EditPoll message={m} />);
+
+export const showReactors = (m: Message): void => openLazyDialog(() => import("./people-dialogs.tsx"), ({ ReactorsDialog }) => <ReactorsDialog message={m} />);

@@ -6,6 +6,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import type { Detail } from "../../state/message-details.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
+import { openLazyDialog } from "../../ui/lazy-dialog.ts";
 import { Popover } from "../../ui/popover.tsx";
 import { withReferences } from "../references/lazy-references.ts";
 import type { Ballot } from "./ballot.ts";
@@ -16,11 +17,13 @@ export function Voters({ detail, ballot, anchor }: { detail: Detail<Poll>; ballo
   useEffect(() => void (detail.totals && detail.load()), []);
   const poll = detail.result.value;
   if (!poll) return null;
+  const showAll = (): void => openLazyDialog(() => import("./people-dialogs.tsx"), ({ VotersDialog }) => <VotersDialog message={detail.of} voters={poll.voters} />);
   return (
     <Popover anchor={anchor} title={words.voters(poll.voters)}>
       <dl class="poll-voters">
         {poll.options.map((o, i) => o.votes > 0 && [<dt dir="auto">{withReferences(ballot.options[i] ?? "")}</dt>, <dd>{namesOf(o)}</dd>])}
       </dl>
+      {poll.options.some((o) => o.votes > o.users.length) && <button type="button" onClick={showAll}>{words.showAllVoters}</button>}
     </Popover>
   );
 }

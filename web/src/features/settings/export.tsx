@@ -5,10 +5,9 @@ import { signal, useSignal } from "@preact/signals";
 import { words } from "../../i18n/dialog-words.ts";
 import { base } from "../../offline/base-path.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { saveFile } from "../../ui/save-file.ts";
 import { Section } from "../../ui/section.tsx";
 import { durationText } from "../moderation/duration.ts";
-
-const keepBlobFor = 60_000; // Safari reads it only after the user has agreed
 
 const offline = (e: unknown): Promise<never> => Promise.reject(new OfflineError(e));
 
@@ -26,9 +25,7 @@ export async function requestArchive(path: string): Promise<Response> {
 
 /** Saves an archive, but only a whole one. */
 export async function saveArchive(response: Response, name: string): Promise<void> {
-  const href = URL.createObjectURL(await response.blob().catch(offline));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), keepBlobFor);
+  saveFile(await response.blob().catch(offline), name);
 }
 
 async function refusal(response: Response): Promise<Error> {

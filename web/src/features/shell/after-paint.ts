@@ -5,6 +5,7 @@ import type { Chat } from "../../state/chat.ts";
 import { followCalendar } from "../../text/calendar.ts";
 import { guardDoubleClicks } from "../../ui/double-click.ts";
 import { callFeature } from "../calls/slot.ts";
+import { followAsks } from "../asks/follow.ts";
 import { followOutbox } from "../outbox/follow.ts";
 import { followPins } from "../pins/pins.ts";
 import { followTitle } from "./title.ts";
@@ -20,6 +21,7 @@ export function start(chat: Chat, loadNotifier: () => void): void {
   guardDoubleClicks(document.body);
   followOutbox(chat);
   followPins(chat);
+  followAsks(chat);
   followTitle(chat); // the browser draws an SVG icon on the page's own thread
   effect(() => {
     if (callFeature.value && chat.store.connection.value === "online") import("../calls/start.tsx").then((m) => m.startCalls(chat), console.warn);

@@ -9,7 +9,7 @@ import { isChanged, placeOf } from "../../offline/drafts.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { can, knownRights, writesOnlyToStaff } from "../../state/rights.ts";
+import { can, knownRights, mayWrite, writesOnlyToStaff } from "../../state/rights.ts";
 import { openThread, redirectToThread, route } from "../../state/route.ts";
 import { useWording } from "../../state/wording.ts";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
@@ -59,10 +59,10 @@ export function Conversation({ controller, label, prompt, goTo, children }: Conv
       <Announcer id={controller.id} />
       {children}
       {Boolean(r?.published_from || knownRights.value[room]?.guests) && <AudienceNote room={room} />}
-      {!can(room, "post") && (r?.archived || knownRights.value[room]) && chat.drafts.rooms.get(place) && <Stranded places={[place]} />}
+      {!mayWrite(room, root) && (r?.archived || knownRights.value[room]) && chat.drafts.rooms.get(place) && <Stranded places={[place]} />}
       {!import.meta.env.WIDGET && r?.role === "" ? (
         <JoinBar room={r} root={root} />
-      ) : !can(room, "post") ? (
+      ) : !mayWrite(room, root) ? (
         <p class="archived" role="status" data-testid="read-only">
           {r?.archived ? (closed ?? words.archived) : knownRights.value[room] && (r?.announcement ? words.announcementOnly : alone ? `${words.alone[alone]}. ${words.noReader}` : words.cannotPost)}
           {!import.meta.env.WIDGET && r?.announcement && writesOnlyToStaff() && (

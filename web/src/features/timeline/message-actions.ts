@@ -15,10 +15,12 @@ import { remindMe } from "../later/open.tsx";
 import { removeReactions, reportMessage } from "../moderation/open-dialog.tsx";
 import { pinAction } from "../pins/pin-action.ts";
 import { ballotOf } from "../polls/ballot.ts";
-import { editPoll, isClosed } from "../polls/open-dialog.tsx";
+import { editPoll, isClosed, showReactors } from "../polls/open-dialog.tsx";
 import { copyPublicLink, isPublished } from "../publish/public-link.ts";
 import { saveAction } from "../saved/actions.ts";
 import type { RowActions } from "./row-actions.ts";
+
+const fewReactors = 10; // a tooltip shows so many well
 
 export interface MessageAction {
   icon: IconName;
@@ -38,7 +40,7 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
   if (m.event) return remove ? [remove] : [];
   const all: (MessageAction | false)[] = [
     posts && { icon: "reply", label: words.reply, frequent: true, run: () => act.reply(m) },
-    !import.meta.env.WIDGET && posts && !act.root && { icon: "thread", label: words.replyInThread, frequent: true, run: () => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)) },
+    !import.meta.env.WIDGET && (posts || can(m.room, "reply")) && !act.root && { icon: "thread", label: words.replyInThread, frequent: true, run: () => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)) },
     !import.meta.env.WIDGET && !chat.hides(m) && { icon: "share", label: words.forward, run: () => forwardMessage(m) },
     touch.matches && m.body !== "" && !chat.hides(m) && { icon: "copy", label: words.copyMessage, run: () => copy(escapeNames(withoutGaps(m.body)), words.messageCopied)() },
     !import.meta.env.WIDGET && { icon: "link", label: words.copyLink, run: copy(messageLink(m), words.linkCopied) },
@@ -47,7 +49,8 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
     !import.meta.env.WIDGET && pinAction(chat, m),
     !import.meta.env.WIDGET && saveAction(chat, m),
     !import.meta.env.WIDGET && !isAppMode() && { icon: "clock", label: words.scheduled.remindMe, run: () => remindMe(m) },
-    own && !ballotOf(m) && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
+    !import.meta.env.WIDGET && Boolean(m.reactions?.some((r) => r.count > fewReactors)) && { icon: "users", label: words.whoReacted, run: () => showReactors(m) },
+    own && !ballotOf(m) && can(m.room, "edit_own") && (m.thread_only === true || !can(m.room, "reply")) && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
     !import.meta.env.WIDGET && own && Boolean(ballotOf(m)) && can(m.room, "edit_own") && !isClosed(chat, m) && { icon: "pencil", label: words.editPoll, run: () => editPoll(m) },
     !own && !m.system && can(m.room, "report") && { icon: "flag", label: words.reportMessage, run: () => reportMessage(m) },
     Boolean(m.reactions?.length) && can(m.room, "delete_others") && { icon: "close", label: words.removeReactions, run: () => removeReactions(m) },

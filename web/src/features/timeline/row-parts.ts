@@ -2,6 +2,7 @@
 
 import type { Message } from "@klatch/client";
 import { lazy } from "../../ui/lazy.tsx";
+import { hasAskCard } from "../asks/has-card.ts";
 import { hasButtons } from "../bots/slot.ts";
 import { ballotOf } from "../polls/ballot.ts";
 import type { SummaryProps } from "../threads/summary.tsx";
@@ -12,7 +13,7 @@ export const EventText = lazy(async () => (await import("./event-text.tsx")).Eve
 export const Buttons = lazy(async () => (await import("../composer/extras.ts")).Buttons);
 export const StopButton = lazy<{ message: Message }>(async () => (await import("./stop-button.tsx")).StopButton);
 
-export const hasCards = (m: Message): boolean => m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m) !== undefined);
+export const hasCards = (m: Message): boolean => m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m) !== undefined || hasAskCard(m));
 
 /** Reports whether a row may grow when these parts arrive. */
 export const needsRowParts = (m: Message): boolean => Boolean(hasCards(m) || hasButtons(m)) || m.stream === "open";
