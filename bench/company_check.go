@@ -1,7 +1,9 @@
 package bench
 
 import (
+	"bytes"
 	"fmt"
+	"strings"
 	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/bench/company"
@@ -147,13 +149,24 @@ type totals struct {
 	votes     [company.PollOptions]int64
 }
 
-func optionOf(person int) int { return person % company.PollOptions }
+// isAsking reports whether the run's subject is an ask.
+func (r *companyRun) isAsking() bool {
+	subject := r.subject.Load()
+	return subject != nil && strings.HasSuffix(subject.body, company.AskBody)
+}
 
-func (t *totals) add(action company.Action, person int, n int64) {
+func (r *companyRun) optionOf(person int) int {
+	if r.isAsking() {
+		return 0
+	}
+	return person % company.PollOptions
+}
+
+func (t *totals) add(action company.Action, option int, n int64) {
 	if action == company.React {
 		t.reactions += n
 	} else {
-		t.votes[optionOf(person)] += n
+		t.votes[option] += n
 	}
 }
 
@@ -168,7 +181,7 @@ func (p *webPage) totalsChanged(kind, data []byte) {
 			p.refetchPoll(subject.ID(), firstPollPause)
 		}
 	case "poll_results":
-		data = after(data, `"votes":[`)
+		data, _, _ = bytes.Cut(after(data, `"votes":[`), []byte("]"))
 		for i := range p.totals.votes {
 			p.totals.votes[i], data = integer(data), after(data, ",")
 		}
@@ -194,14 +207,16 @@ func (r *companyRun) wrongTotals(action company.Action, actors []*webPage) (n in
 	var all totals
 	acted := make([]int64, r.size)
 	for _, p := range actors {
-		all.add(action, p.client.Index, 1)
+		all.add(action, r.optionOf(p.client.Index), 1)
 		acted[p.client.Index] = 1
 	}
 	r.eachShard(func(s *shard) {
 		for _, p := range s.pages {
 			want := all
 			for _, blocked := range p.Blocks {
-				want.add(action, blocked, -acted[blocked])
+				if !r.isAsking() { // an ask counts all answers
+					want.add(action, r.optionOf(blocked), -acted[blocked])
+				}
 			}
 			if p.live && p.totals != want {
 				n++

@@ -38,6 +38,7 @@ func (r *companyRun) playPhases() error {
 	add(company.Restart, func() error { return r.restart(company.Restart) })
 	add(company.Crash, func() error { return r.restart(company.Crash) })
 	add(company.AllHands, r.gather, react, vote)
+	add(company.Ask, func() error { return r.respond(company.Vote, company.AskBody, 30*time.Second) })
 	add(company.Raid, r.disperse, r.playRaid)
 	add(company.Crawl, r.disperse, r.playCrawl)
 	add(company.Erasure, r.disperse, r.erase)
@@ -174,6 +175,11 @@ func (r *companyRun) respond(action company.Action, text string, d time.Duration
 		}
 	})
 	actors, _ := r.choose(0.5)
+	name := string(action)
+	if r.isAsking() {
+		name = company.Ask
+		actors = slices.DeleteFunc(slices.Clone(actors), func(p *webPage) bool { return p == r.pages[0] }) // the asker
+	}
 	d = r.scaled(d)
 	events := append(r.background(d), r.spread(actors, d, inHall(action, r.subject.Load().ID()))...)
 	turns := (r.size + engine.FoldsPerSecond - 1) / engine.FoldsPerSecond
@@ -181,7 +187,7 @@ func (r *companyRun) respond(action company.Action, text string, d time.Duration
 	if action == company.Vote && r.refetchesPolls() {
 		delay += longestPollPause
 	}
-	return r.measure(string(action), func(p *company.Phase) error {
+	return r.measure(name, func(p *company.Phase) error {
 		deadline := time.Now().Add(d + delay)
 		err := r.pace(p.Name, d, events)
 		r.until(func() bool {

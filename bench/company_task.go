@@ -166,6 +166,8 @@ func (p *webPage) fields(t *task, kind string) (fields string) {
 			fields = `,"reply_to":"` + t.id + `","thread_only":true`
 		} else if t.text == company.PollBody {
 			fields = `,"data":` + company.PollData
+		} else if t.text == company.AskBody {
+			fields = `,"data":` + company.AskData
 		}
 		return fmt.Sprintf(`,"room":%q,"body":%q,"nonce":"%026d"%s`, t.room.ID, t.post.body, t.post.number, fields)
 	case "react":
@@ -185,7 +187,7 @@ func (p *webPage) fields(t *task, kind string) (fields string) {
 func (p *webPage) body(t *task) string {
 	switch t.action {
 	case company.Vote:
-		return fmt.Sprintf(`{"options":[%d]}`, optionOf(p.client.Index))
+		return fmt.Sprintf(`{"options":[%d]}`, p.run.optionOf(p.client.Index))
 	case company.Edit:
 		return fmt.Sprintf(`{"body":%q}`, t.text)
 	case company.Status:

@@ -38,6 +38,8 @@ const (
 	Steady   = "steady"
 	Restart  = "restart"
 	AllHands = "all-hands"
+	// Ask follows AllHands: everybody is asked for an acknowledgement, and half answer.
+	Ask = "ask"
 	// Crash is Restart after kill -9, so pages receive no retry hint.
 	Crash = "crash"
 	// WarmUp plays the mix until the node stores read markers. It is not reported.
@@ -61,7 +63,7 @@ var Phases = []string{Rush, Steady, Restart, AllHands}
 var AgedPhases = []string{Rush, WarmUp, Steady, Restart, AllHands, Erasure}
 
 // AllPhases are those that can be combined, in order.
-var AllPhases = []string{Rush, WarmUp, Steady, Costs, Restart, Crash, AllHands, Raid, Crawl, Erasure}
+var AllPhases = []string{Rush, WarmUp, Steady, Costs, Restart, Crash, AllHands, Ask, Raid, Crawl, Erasure}
 
 // The bounds of a run, beside that of latency.
 const (

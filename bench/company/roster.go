@@ -36,6 +36,9 @@ const (
 	PollBody    = "Where shall we meet?\n\n- Here\n- There\n- Online"
 	PollData    = `{"klatch":{"poll":"single"}}`
 	PollOptions = 3
+	// AskBody and AskData ask everybody for an acknowledgement.
+	AskBody = "@room Please confirm that you have read the policy."
+	AskData = `{"klatch":{"ask":{}}}`
 	// CorpusSeed selects the vocabulary of messages and searches.
 	CorpusSeed = 1
 )

@@ -23,6 +23,7 @@ type planner struct {
 	room, group string
 	promised    []string // bodies that more than one disk has
 	withdrawn   []string // bodies that were cancelled or corrected without a warning
+	decided     []decision
 }
 
 // open needs a healthy fleet. The caller waits until all nodes have the room.
@@ -52,6 +53,7 @@ func (p *planner) work(ctx context.Context) {
 	var regrets sync.WaitGroup
 	defer regrets.Wait()
 	regrets.Go(func() { p.regret(ctx) })
+	regrets.Go(func() { p.decide(ctx) })
 	for n := 0; ctx.Err() == nil; n++ {
 		body := fmt.Sprint("plan ", n)
 		a, err := send(http.MethodPost, "/me/later", map[string]any{"kind": "message", "room": p.room, "body": body, "in_s": n % 4})
@@ -90,7 +92,9 @@ func (p *planner) settle(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	for _, n := range p.fleet.nodes {
-		if err := poll(ctx, 5*pollEvery, func() error { return errors.Join(p.checkMessages(ctx, n), p.checkGroup(ctx, n)) }); err != nil {
+		if err := poll(ctx, 5*pollEvery, func() error {
+			return errors.Join(p.checkMessages(ctx, n), p.checkGroup(ctx, n), p.checkDecisions(ctx, n))
+		}); err != nil {
 			p.rec.h.badJobs = append(p.rec.h.badJobs, fmt.Sprintf("node %d: %v", n.index, err))
 			return
 		}
