@@ -143,6 +143,7 @@ channels:
       client.react: {$ref: '#/components/messages/client.react'}
       client.read: {$ref: '#/components/messages/client.read'}
       client.read_thread: {$ref: '#/components/messages/client.read_thread'}
+      client.remind: {$ref: '#/components/messages/client.remind'}
       client.remove_reactions: {$ref: '#/components/messages/client.remove_reactions'}
       client.report: {$ref: '#/components/messages/client.report'}
       client.reports: {$ref: '#/components/messages/client.reports'}
@@ -163,6 +164,7 @@ channels:
       client.watch: {$ref: '#/components/messages/client.watch'}
       server.ack: {$ref: '#/components/messages/server.ack'}
       server.activity_changed: {$ref: '#/components/messages/server.activity_changed'}
+      server.ask_reminded: {$ref: '#/components/messages/server.ask_reminded'}
       server.block_changed: {$ref: '#/components/messages/server.block_changed'}
       server.call_changed: {$ref: '#/components/messages/server.call_changed'}
       server.categories_changed: {$ref: '#/components/messages/server.categories_changed'}
@@ -524,6 +526,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Moves the user's marker of a thread to one of its replies, never backwards
+  remind:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.remind'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Notify those who have not answered an ask
   remove_reactions:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -622,7 +635,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Mute a room, set its level, or mark it as unread or as a favorite. The result in its ack is RoomPreferences
+    summary: Mute a room, set its level, allow urgent messages, or mark it as unread or as a favorite. The result in its ack is RoomPreferences
   set_room_rules:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -697,6 +710,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.pin_changed'}
       - {$ref: '#/channels/session/messages/server.poll_changed'}
       - {$ref: '#/channels/session/messages/server.poll_results'}
+      - {$ref: '#/channels/session/messages/server.ask_reminded'}
       - {$ref: '#/channels/session/messages/server.link_preview_changed'}
       - {$ref: '#/channels/session/messages/server.link_preview'}
       - {$ref: '#/channels/session/messages/server.trusted'}
@@ -765,7 +779,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Cast, change or withdraw your vote
+    summary: Cast, change or withdraw your vote, or your answer to an ask
   watch:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -1100,6 +1114,16 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: read_thread}
+    client.remind:
+      name: remind
+      summary: Notify those who have not answered an ask
+      payload:
+        type: object
+        required: [type, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: remind}
     client.remove_reactions:
       name: remove_reactions
       summary: Remove other users' reactions to a message
@@ -1189,7 +1213,7 @@ components:
           type: {const: set_notification_settings}
     client.set_room_preferences:
       name: set_room_preferences
-      summary: Mute a room, set its level, or mark it as unread or as a favorite. The result in its ack is RoomPreferences
+      summary: Mute a room, set its level, allow urgent messages, or mark it as unread or as a favorite. The result in its ack is RoomPreferences
       payload:
         type: object
         required: [type, room, data]
@@ -1274,7 +1298,7 @@ components:
           type: {const: unpin}
     client.vote:
       name: vote
-      summary: Cast, change or withdraw your vote
+      summary: Cast, change or withdraw your vote, or your answer to an ask
       payload:
         type: object
         required: [type, id, data]
@@ -1321,6 +1345,17 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: activity_changed}
+    server.ask_reminded:
+      name: ask_reminded
+      summary: An urgent ask was posted or repeated, or its asker has sent a reminder. It concerns those who still owe an answer
+      payload:
+        type: object
+        required: [type, room, id, at]
+        properties:
+          at: {$ref: '#/components/schemas/Time', description: Of the latest reminder}
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: ask_reminded}
     server.block_changed:
       name: block_changed
       summary: 'Tells a user''s own sessions that they have blocked or unblocked a user or a room. Unread counts, activity and inbox may have changed: fetch them again'
@@ -1659,7 +1694,7 @@ components:
           type: {const: pin_changed}
     server.poll_changed:
       name: poll_changed
-      summary: 'The results of a poll may have changed: request them again'
+      summary: 'The results of a poll or an ask may have changed: request them again'
       payload:
         type: object
         required: [type, room, id]
@@ -1669,11 +1704,12 @@ components:
           type: {const: poll_changed}
     server.poll_results:
       name: poll_results
-      summary: The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users
+      summary: The totals of a poll or an ask. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users
       payload:
         type: object
         required: [type, room, id, version, closed, voters, votes]
         properties:
+          ask: {$ref: '#/components/schemas/Ask'}
           closed: {type: boolean}
           id: {$ref: '#/components/schemas/Id'}
           room: {$ref: '#/components/schemas/Id'}
@@ -1811,6 +1847,7 @@ components:
           private: {type: boolean}
           published_from: {$ref: '#/components/schemas/Id', description: 'Set if anybody can read the room on the web, at public/ROOM/ below the server''s URL. Messages with a greater id may be there, at public/ROOM/messages/ID'}
           slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
+          thread_replies: {type: boolean, description: 'In an announcement room, members may post replies with thread_only', const: true}
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
           type: {const: room_created}
@@ -1832,12 +1869,13 @@ components:
         required: [type, field, room]
         properties:
           favorite: {type: boolean, description: The sidebar lists it first, const: true}
-          field: {type: string, enum: [level, muted, read_up_to, favorite]}
+          field: {type: string, enum: [level, muted, read_up_to, favorite, urgent]}
           level: {type: string, description: 'Absent: by the user''s settings', enum: [all, mentions, nothing]}
           muted: {type: boolean, description: 'Only followed threads notify, and a badge counts only those and mentions', const: true}
           read_up_to: {$ref: '#/components/schemas/Id', description: The user has marked what follows it as unread. Read markers only move forward}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: room_preferences_changed}
+          urgent: {type: boolean, description: 'Urgent messages pass quiet hours, a pause, a mute and the level', const: true}
     server.room_updated:
       name: room_updated
       summary: A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second
@@ -1857,6 +1895,7 @@ components:
           private: {type: boolean}
           published_from: {$ref: '#/components/schemas/Id', description: 'Set if anybody can read the room on the web, at public/ROOM/ below the server''s URL. Messages with a greater id may be there, at public/ROOM/messages/ID'}
           slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
+          thread_replies: {type: boolean, description: 'In an announcement room, members may post replies with thread_only', const: true}
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
           type: {const: room_updated}
@@ -2005,6 +2044,7 @@ components:
         ref: {$ref: '#/components/schemas/Ref'}
         result: {anyOf: [{$ref: '#/components/schemas/PinList'}, {$ref: '#/components/schemas/Rights'}, {$ref: '#/components/schemas/Rules'}, {$ref: '#/components/schemas/RoomBanList'}, {$ref: '#/components/schemas/ReportList'}, {$ref: '#/components/schemas/Preferences'}, {$ref: '#/components/schemas/NotificationSettings'}, {$ref: '#/components/schemas/RoomPreferences'}]}
         type: {const: ack}
+        unconfirmed: {type: boolean, description: 'The write is stored, but that another node may have acted without it'}
     AckSearch:
       type: object
       description: The response to search, newest message first. A page may be short or empty although there are more
@@ -2032,6 +2072,7 @@ components:
       description: The response to activity
       required: [type, items, next, rooms]
       properties:
+        asks: {type: array, description: 'Has messages that wait for the user''s answer, read or not: urgent ones first, then the newest. Only the first page has them: at most 20, and fewer if they are long', items: {$ref: '#/components/schemas/Message'}}
         items: {type: array, items: {$ref: '#/components/schemas/ActivityEntry'}}
         next: {anyOf: [{$ref: '#/components/schemas/ListCursor'}, {type: "null"}]}
         ref: {$ref: '#/components/schemas/Ref'}
@@ -2056,6 +2097,18 @@ components:
         offset: {type: integer, description: 'The length of the text so far, in bytes of UTF-8', minimum: 0}
         ref: {$ref: '#/components/schemas/Ref'}
         type: {const: ack}
+    Ask:
+      type: object
+      description: The state of a message that needs an answer
+      required: [kind, need, ends_at, asked, void, outcome]
+      properties:
+        asked: {type: integer, description: The number of people, minimum: 0}
+        ends_at: {$ref: '#/components/schemas/Time'}
+        kind: {type: string, enum: [acknowledge, approve]}
+        need: {type: string, description: How many must agree, enum: [one, all]}
+        outcome: {type: string, description: Declined after one refusal. It is closed or expired if the ask has ended without a decision, enum: [pending, acknowledged, approved, declined, closed, expired]}
+        urgent: {type: boolean}
+        void: {type: integer, description: How many of them have answered only an earlier text, minimum: 0}
     Attachment:
       type: object
       description: An uploaded file that a message shows. Its id is that of the upload
@@ -2304,7 +2357,7 @@ components:
       description: One user's choice
       required: [options]
       properties:
-        options: {type: array, description: Counted from 0; none withdraws the vote, items: {type: integer}}
+        options: {type: array, description: 'Counted from 0; none withdraws the vote. In an ask, 0 acknowledges or approves, and 1 declines', items: {type: integer}}
         version: {type: string, description: 'If set, the vote is refused unless the poll still has this version'}
       additionalProperties: false
     Position:
@@ -2394,7 +2447,7 @@ components:
     Right:
       type: string
       description: Something that a user may do; see docs/reference/permissions.md. Later versions may add some
-      enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_private, make_public, add_members, set_roles, remove_members, archive_room, delete_room, pin, ban_members, set_rules, set_topic, mention_everyone, skip_slow_mode, report, create_room, invite, moderate, administer]
+      enum: [read, join, leave, post, reply, react, edit_own, delete_own, delete_others, change_room, make_private, make_public, add_members, set_roles, remove_members, archive_room, delete_room, pin, ban_members, set_rules, set_topic, mention_everyone, skip_slow_mode, report, create_room, invite, moderate, administer]
     Rights:
       type: object
       description: What the server would let the caller do
@@ -2440,6 +2493,7 @@ components:
         published_from: {$ref: '#/components/schemas/Id', description: 'Set if anybody can read the room on the web, at public/ROOM/ below the server''s URL. Messages with a greater id may be there, at public/ROOM/messages/ID'}
         role: {$ref: '#/components/schemas/RoomRole', description: Empty for users who are not members}
         slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
+        thread_replies: {type: boolean, description: 'In an announcement room, members may post replies with thread_only', const: true}
         title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
         topic: {type: string}
         unread: {type: integer, description: 'The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader. Replies with thread_only count in the activity instead', minimum: 0, maximum: 100}
@@ -2481,6 +2535,7 @@ components:
         muted: {type: boolean, description: 'Only followed threads notify, and a badge counts only those and mentions', const: true}
         read_up_to: {$ref: '#/components/schemas/Id', description: The user has marked what follows it as unread. Read markers only move forward}
         room: {$ref: '#/components/schemas/Id'}
+        urgent: {type: boolean, description: 'Urgent messages pass quiet hours, a pause, a mute and the level', const: true}
     RoomPreferencesChange:
       type: object
       description: Changes the fields that it has
@@ -2489,6 +2544,7 @@ components:
         level: {type: string, enum: [all, mentions, nothing, default]}
         muted: {type: boolean}
         read_up_to: {type: string, description: 'An id; empty: no longer marked as unread'}
+        urgent: {type: boolean}
       additionalProperties: false
     RoomRole:
       type: string
@@ -2509,6 +2565,7 @@ components:
         announcement: {type: boolean}
         members_manage: {type: boolean}
         slow_mode_s: {type: integer, minimum: 0}
+        thread_replies: {type: boolean, description: Absent unless it is an announcement room}
     RulesChange:
       type: object
       description: Lists the rules of a room to change
@@ -2516,6 +2573,7 @@ components:
         announcement: {type: boolean, description: 'Lets only moderators, administrators and bots post and edit. All members can react'}
         members_manage: {type: boolean, description: 'Lets members who may post also add people, pin and set the topic. App mode ignores it'}
         slow_mode_s: {type: integer, description: 'How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait', minimum: 0, maximum: 21600}
+        thread_replies: {type: boolean, description: 'Lets the members of an announcement room post replies with thread_only, which mention at most 20 people'}
       additionalProperties: false
     SeenChange:
       type: object
