@@ -195,6 +195,7 @@ func TestExamplesMakeSense(t *testing.T) {
 			t.Errorf("%s does nothing", c.Name)
 		}
 		for line := range strings.Lines(c.Description) {
+			line, _, _ = strings.Cut(line, " && ")
 			line, ok := strings.CutPrefix(strings.TrimSpace(line), "klatch admin ")
 			if line, _, _ = strings.Cut(line, " | "); !ok || strings.ContainsAny(line, "<") || strings.HasSuffix(line, " -") {
 				continue

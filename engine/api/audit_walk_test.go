@@ -150,7 +150,7 @@ func namesOwnObject(e engine.AuditEntry) bool {
 		return e.Object != ""
 	case strings.HasSuffix(e.Action, "_invite") || strings.HasSuffix(e.Action, "_session"):
 		return id.Time() <= e.At
-	case strings.HasSuffix(e.Action, "_incoming_webhook"):
+	case strings.Contains(e.Action, "_incoming_webhook"):
 		return !e.Room.IsZero() && !e.User.IsZero()
 	}
 	return e.Details["group"]+e.Details["label"]+e.Details["host"] != ""

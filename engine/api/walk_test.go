@@ -120,7 +120,7 @@ func walkFeatures(room, victim string, owner, admin caller) {
 		}
 		who.do(rt.Method, path, body).want(rt.status())
 		for _, get := range list {
-			if get.ID == "previewAsk" && who != owner { // it is for members
+			if get.ID == "previewAsk" && who.user != owner.user { // it is for members
 				continue
 			}
 			if get.Method == "GET" && get.AdminOnly() == rt.AdminOnly() && !strings.Contains(fill.Replace(get.Path), "{") {

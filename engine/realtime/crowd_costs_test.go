@@ -72,7 +72,7 @@ func TestCrowdCosts(t *testing.T) {
 		a, b := small[name], large[name]
 		allowed := a.reads + readsDrift
 		if growingReads[strings.TrimSuffix(name, " "+ownOnly)] != "" {
-			allowed += a.reads
+			allowed += a.reads * 3 / 2 // twice the people, of whom fewer are cached
 		}
 		if b.reads > allowed || b.frames > a.frames {
 			t.Errorf("%s costs %+v among %d people, and %+v among %d", name, a, smallCompany, b, largeCompany)

@@ -90,7 +90,8 @@ func (h *history) judgeWatched(v sight, text []byte) {
 		}
 	case "poll_results":
 		most := h.countUnblocked(v, m.votes)
-		if o.number("voters") > most || int(o["votes"].([]any)[0].(float64)) > most {
+		tooMany := o.number("voters") > most || int(o["votes"].([]any)[0].(float64)) > most
+		if tooMany && o["ask"] == nil { // a block hides no answer
 			h.violation(v, text, "the totals include a blocked user")
 		}
 		fallthrough

@@ -93,7 +93,8 @@ var editedDialogs = map[string][]editedDialog{
 // otherDialogs has the remaining declarations, by why the test does not open them.
 var otherDialogs = map[string]string{
 	"no fields": `admin/reveal admin/showPeople admin/showMenu admin/showPlaced admin/sessions auth/showRecoveryCodes calls/WhoIsIn files/Lightbox
-		people/Person pins/PinsDialog pins/showPins asks/AnswersDialog polls/VotersDialog polls/ReactorsDialog polls/Voters references/GroupMembers rooms/ArchiveRoom settings/setUp settings/FactorsDialog timeline/Sheet`,
+		people/Person pins/PinsDialog pins/showPins polls/Voters references/GroupMembers rooms/ArchiveRoom settings/setUp settings/FactorsDialog timeline/Sheet
+		asks/AskCard asks/AnswersDialog polls/VotersDialog polls/ReactorsDialog polls/showReactors`,
 	"only a search":               `emoji/EmojiPicker people/Directory rooms/BrowseRooms rooms/Switcher`,
 	"shared by the dialogs above": `admin/show admin/ask admin/edit later/TimeDialog moderation/Ask people/PeopleDialog people/RoleForm retention/RetentionForm`,
 	"keeps a draft":               `composer/Composer composer/Editor`,

@@ -40,7 +40,8 @@ func askAsSystem(ctx context.Context, c *feature.Call, in NewAsk) (engine.Messag
 		return engine.Message{}, err
 	}
 	options := AskOptions{Kind: in.Kind, Need: in.Need, Urgent: in.Urgent, Seconds: in.Seconds}
-	data, err := json.Marshal(map[string]any{"klatch": map[string]any{"ask": options}})
+	// On the pages of a published room, it would name members who have never written there.
+	data, err := json.Marshal(map[string]any{"klatch": map[string]any{"ask": options, "unpublished": true}})
 	if err != nil {
 		return engine.Message{}, err
 	}
