@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"os/signal"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -50,6 +52,10 @@ func ask(e *adminCommand) error {
 	}
 	ctx, stop := interruptible(e.Context)
 	defer stop()
+	if !signal.Ignored(syscall.SIGHUP) { // as it is under nohup
+		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
+		defer stop()
+	}
 	m, response, err := exchange[engine.Message](ctx, e.node, "POST", resource("room", e.Args().First()).part("asks"), in)
 	if err != nil {
 		return err
@@ -90,6 +96,9 @@ func typedAsk(e *adminCommand) (polls.NewAsk, error) {
 		span, err := spanFlag(e.Context, "for")
 		if err != nil {
 			return polls.NewAsk{}, err
+		}
+		if span > polls.MaxAskTime {
+			return polls.NewAsk{}, terminal.UsageErrorf(e.Context, "--for may be at most 90d")
 		}
 		in.Seconds = max(1, int(span.Seconds()))
 	}

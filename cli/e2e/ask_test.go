@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -33,9 +35,10 @@ func TestScriptWaitsForApproval(t *testing.T) {
 		_, err := post(r, "ops", posting{Body: "hello"})
 		mustSucceed(t, err)
 	}
+	var cmd *exec.Cmd
 	decide := func(want string, answer func(id, version string) error) {
 		t.Helper()
-		cmd := g.Nodes[0].Command("admin", "ask", "ops", "Deploy the fix of @intern?", "--approve", "@olga", "--wait")
+		cmd = g.Nodes[0].Command("admin", "ask", "ops", "Deploy the fix of @intern?", "--approve", "@olga", "--wait")
 		var output rig.Log
 		cmd.Stdout, cmd.Stderr = &output, &output
 		mustSucceed(t, cmd.Start())
@@ -52,6 +55,15 @@ func TestScriptWaitsForApproval(t *testing.T) {
 		}
 	}
 	decide("declined", func(id, version string) error { return olga.Decline(t.Context(), "ops", id, version) })
+	var abandoned string
+	decide("interrupted", func(id, _ string) error {
+		abandoned = id
+		return cmd.Process.Signal(syscall.SIGTERM)
+	})
+	await(t, "the end of the ask", func() bool {
+		state, err := olga.Outcome(t.Context(), "ops", abandoned)
+		return err == nil && state.Ask.Outcome == "closed"
+	})
 	decide("approved", func(id, version string) error {
 		g.Nodes[0].Kill()
 		defer g.Nodes[0].Start()

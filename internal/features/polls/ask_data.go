@@ -15,7 +15,8 @@ import (
 const (
 	usualTime  = 30 * 24 * time.Hour
 	urgentTime = 24 * time.Hour
-	maxTime    = 90 * 24 * time.Hour
+	// MaxAskTime is the longest time for which an ask may stay open.
+	MaxAskTime = 90 * 24 * time.Hour
 )
 
 // AskOptions is data.klatch.ask. web/client/src/state/asks.ts reads it alike.
@@ -73,7 +74,7 @@ func parseAsk(text string) (AskOptions, error) {
 	o.Need = cmp.Or(o.Need, need)
 	o.Seconds = cmp.Or(o.Seconds, int(open.Seconds()))
 
-	switch most := int(maxTime.Seconds()); {
+	switch most := int(MaxAskTime.Seconds()); {
 	case o.Kind != Acknowledge && o.Kind != Approve:
 		return AskOptions{}, invalidAsk("kind must be acknowledge or approve")
 	case o.Need != NeedOne && o.Need != NeedAll:

@@ -176,7 +176,7 @@ func FuzzAskData(f *testing.F) {
 	f.Add(`{"klatch":{"ask":1,"\u0061sk":{}}}`)
 	f.Fuzz(func(t *testing.T, data string) {
 		o, err := parseAsk(askIn(data))
-		if err == nil && (o.Kind == "" || o.Need == "" || o.Seconds < 1 || o.Seconds > int(maxTime.Seconds())) {
+		if err == nil && (o.Kind == "" || o.Need == "" || o.Seconds < 1 || o.Seconds > int(MaxAskTime.Seconds())) {
 			t.Errorf("accepted %+v", o)
 		}
 	})

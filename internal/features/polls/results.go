@@ -121,7 +121,10 @@ func results(_ context.Context, c *feature.Call, _ feature.None) (Poll, error) {
 func (p *Poll) Fields(string) []string {
 	fields := []string{"question", p.Question, "voters", strconv.Itoa(p.Voters), "closed", strconv.FormatBool(p.Closed)}
 	if p.Ask != nil {
-		fields = []string{"outcome", p.Ask.Outcome, "answers", fmt.Sprintf("%d of %d", p.Voters, p.Ask.Asked), "ends", feature.TimeText(p.Ask.EndsAt)}
+		fields = []string{"outcome", p.Ask.Outcome, "answers", fmt.Sprintf("%d of %d", p.Voters, p.Ask.Asked)}
+	}
+	if p.Ask != nil && !p.Closed {
+		fields = append(fields, "ends", feature.TimeText(p.Ask.EndsAt))
 	}
 	for _, o := range p.Options {
 		fields = append(fields, o.Text, o.Voters())

@@ -2,6 +2,7 @@ package incoming
 
 import (
 	"cmp"
+	"fmt"
 	"net/url"
 	"regexp"
 	"slices"
@@ -94,6 +95,28 @@ func namesIn(values []string) []string {
 		}
 	}
 	return names
+}
+
+// noteUnknownNames makes a content say which names of its URL page nobody.
+func (p poster) noteUnknownNames(c *content, a alert) error {
+	if a.ask == nil {
+		return nil
+	}
+	var notes []string
+	for _, name := range a.names {
+		people, err := polls.WouldAsk(p.engine, p.bot(), p.Room, "@"+name)
+		if isRefusal(err) { // postContent reports that
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if len(people) == 0 {
+			notes = append(notes, fmt.Sprintf("the page to %q, which names no person in this room", name))
+		}
+	}
+	c.omitted = slices.Concat(notes, c.omitted)
+	return nil
 }
 
 // asking returns a content that asks as an alert does.

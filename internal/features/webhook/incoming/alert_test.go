@@ -121,9 +121,13 @@ func TestPriority(t *testing.T) {
 	} {
 		x.want(x.send("", `{"text":"@bob look","priority":`+priority+`}`), engine.ID{}, want)
 	}
-	x.want(x.send("urgent=@bob,nobody", "plain text"), engine.ID{}, "urgent pending")
+	m := x.send("urgent=@bob,nobody", "plain text")
+	x.want(m, engine.ID{}, "urgent pending")
+	if !strings.Contains(m.Body, `the page to "nobody"`) || strings.Contains(m.Body, `the page to "bob"`) {
+		t.Errorf("an alert must say which of its names page nobody: %q", m.Body)
+	}
 
-	m := x.send("urgent=olag", `{"text":"the disk is full"}`)
+	m = x.send("urgent=olag", `{"text":"the disk is full"}`)
 	if x.outcome(m) != "none" || !strings.Contains(m.Body, "the disk is full") || !strings.Contains(m.Body, "mentions nobody") {
 		t.Errorf("an alert that pages nobody must arrive, and say so: %q", m.Body)
 	}

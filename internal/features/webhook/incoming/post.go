@@ -58,7 +58,11 @@ func post(ctx context.Context, e *engine.Engine, id engine.ID, request feature.D
 	if err := feature.Throttle(p.engine.Writes().Take(p.ID)); err != nil {
 		return err
 	}
-	return p.postAlert(ctx, c, alertOf(c, request.Query))
+	a := alertOf(c, request.Query)
+	if err := p.noteUnknownNames(&c, a); err != nil {
+		return err
+	}
+	return p.postAlert(ctx, c, a)
 }
 
 var tooManyNames = engine.FieldError{Field: "body", Code: "too_long"} // the body itself always fits
@@ -80,7 +84,7 @@ func (p poster) postContent(ctx context.Context, c content, root engine.ID) (eng
 	if c.ask != nil && isRefusal(err) { // the alert must arrive, even if it pages nobody
 		c.ask = nil
 		c.onlyNames = false
-		c.omitted = slices.Concat([]string{"the request for an answer, because " + engine.AsError(err).Message}, c.omitted)
+		c.omitted = slices.Concat([]string{"the request for an answer, so nobody is asked: " + engine.AsError(err).Message}, c.omitted)
 		return p.postContent(ctx, c, root)
 	}
 	if hasField(err, tooManyNames) {

@@ -116,7 +116,7 @@ func (p *poster) chooseRoom(c *content) error {
 			return err
 		}
 	}
-	c.omitted = slices.Concat([]string{fmt.Sprintf("the channel %.80q, to which this webhook cannot post", channel)}, c.omitted)
+	c.omitted = slices.Concat([]string{fmt.Sprintf("the choice of the room %.80q, to which this webhook cannot post", channel)}, c.omitted)
 	return nil
 }
 
