@@ -38,18 +38,21 @@ func TestAsk(t *testing.T) {
 	bob.Focus(`document.querySelector("[data-testid=owed-asks] .primary[aria-disabled=false]")`)
 	bob.Run(chromedp.KeyEvent(kb.Enter))
 	bob.Until("owe nothing", `!document.querySelector("[data-testid=owed-asks]")`)
+	bob.Until("keep the focus", `document.activeElement !== document.body`)
 	ada.reads("ask", "Approved by")
 	ada.reads("ask", "1 of 1 answered")
 }
 
 func TestEditOfAnAskVoidsItsAnswers(t *testing.T) {
 	t.Parallel()
-	_, n, a, _, room := cafe(t)
+	ada, n, a, _, room := cafe(t)
 	bob := login(t, n.URL(), "bob", password).open("bob", "/#/room/"+room)
 	var m struct{ ID string }
 	a.Call("POST", "/rooms/"+room+"/messages", jsonBody{"body": "@room the policy", "data": jsonBody{"klatch": jsonBody{"ask": jsonBody{}}}}, &m)
 	bob.ClickOn(`document.querySelector("[data-testid=ask] .primary[aria-disabled=false]")`)
 	bob.reads("ask", "Acknowledged by")
+	ada.act("@room the policy", "Edit")
+	ada.reads("ask-hint", "voids all answers")
 	a.Call("PATCH", "/rooms/"+room+"/messages/"+m.ID, jsonBody{"body": "@room another policy"}, nil)
 	bob.reads("ask", "1 earlier answer no longer counts")
 	bob.openActivity()
@@ -62,7 +65,7 @@ func TestQuestionToAnAnnouncement(t *testing.T) {
 	a.Call("PATCH", "/rooms/"+room+"/rules", jsonBody{"announcement": true, "thread_replies": true}, nil)
 	a.Call("POST", "/rooms/"+room+"/messages", jsonBody{"body": "We are moving."}, nil)
 	bob := login(t, n.URL(), "bob", password).open("bob", "/#/room/"+room)
-	bob.reads("read-only", "moderators")
+	bob.reads("read-only", "You can reply in threads")
 	bob.act("We are moving.", "Reply in thread")
 	bob.Say("Where to?")
 	bob.seesInThread("Where to?")

@@ -66,6 +66,8 @@ export const enDialogs = {
     declinedBy: (who: string) => `Declined by ${who}`,
     closed: "Closed without a decision",
     expired: "Expired without a decision",
+    pagingEnded: "Paging has ended",
+    editVoids: "A change of the text voids all answers, and asks everybody again.",
     voided: (n: number) => plural(n, { one: "The text was edited, so # earlier answer no longer counts.", other: "The text was edited, so # earlier answers no longer count." }),
     unconfirmed: "Your answer is saved, but another server may have decided without it. Check with the person who asked.",
     answers: "Answers",

@@ -59,6 +59,7 @@ export const en = {
   archived: import.meta.env.WIDGET ? "This conversation is closed." : "This room is archived and read-only.",
   messageStaff: "Message a moderator",
   announcementOnly: import.meta.env.WIDGET ? "Only moderators can post here." : "Only moderators can post in this room.",
+  mayReply: "You can reply in threads.",
   noReader: "Nobody would read a reply.",
   cannotPost: "You can’t send messages here.",
   reminded: "Your reminder is due.",

@@ -130,7 +130,8 @@ async function sendAnswer(chat: Chat, detail: Detail<Poll>, data: { options: num
   await detail.load();
 }
 
-function outcomeText(poll: Poll, { outcome }: Ask): string {
+function outcomeText(poll: Poll, { outcome, urgent }: Ask): string {
+  if (outcome === "closed" && urgent) return words.asks.pagingEnded;
   if (outcome === "closed" || outcome === "expired") return words.asks[outcome];
   const by = (option: number): string => {
     const { votes = 0, users = [] } = poll.options[option] ?? {};

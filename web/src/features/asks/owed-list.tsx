@@ -1,12 +1,14 @@
 // The part of the activity that lists the asks which wait for the user's answer.
 
 import type { Message } from "@klatch/client";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/dialog-words.ts";
 import { Body } from "../../markdown/body.tsx";
 import { owedAsks } from "../../state/asks.ts";
 import { useChat } from "../../state/context.ts";
 import { messageHref } from "../../state/route.ts";
 import { pastTime } from "../../text/brief-time.ts";
+import { activeElement } from "../../ui/focus.ts";
 import { UserTag } from "../../ui/user-tag.tsx";
 import { Attachments } from "../files/attachments.tsx";
 import { namesIn } from "../references/names.tsx";
@@ -28,8 +30,18 @@ export function OwedList() {
 function OwedAsk({ message: m }: { message: Message }) {
   const chat = useChat();
   const room = chat.store.rooms.get(m.room);
+  const view = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const article = view.current!;
+    const activity = article.parentElement!.parentElement!;
+    return () => {
+      if (!article.contains(activeElement())) return;
+      activity.tabIndex = -1; // an answer removes the ask, and the keyboard must not lose its place
+      activity.focus({ preventScroll: true });
+    };
+  }, []);
   return (
-    <article>
+    <article ref={view}>
       <header>
         <strong>
           <bdi>{m.system ? words.systemMessage : chat.names.titleOf(m.user)}</bdi>

@@ -3,6 +3,7 @@
 // The edit is kept with the drafts, so this view may come and go. While the row is not drawn, or its message was
 // deleted, the editor stands above the composer instead. It takes its caret and focus along.
 
+import { askOf } from "@klatch/client";
 import { SignalMap } from "@klatch/client/core";
 import { useSignal } from "@preact/signals";
 import { useEffect, useId, useLayoutEffect, useMemo, useRef } from "preact/hooks";
@@ -169,6 +170,7 @@ function Editor({ room, place, edit, docked, orphaned }: EditorProps & { edit: E
       </div>
       <Suggestions id={list} completer={assistant.completer} take={assistant.take} />
       <CodeHint text={edit.text} />
+      {message && askOf(message) && <p class="composer-hint" data-testid="ask-hint">{words.asks.editVoids}</p>}
       <div aria-live="polite">
         <MentionHint room={room} text={edit.text} before={edit.base} />
       </div>

@@ -65,6 +65,7 @@ export function Conversation({ controller, label, prompt, goTo, children }: Conv
       ) : !mayWrite(room, root) ? (
         <p class="archived" role="status" data-testid="read-only">
           {r?.archived ? (closed ?? words.archived) : knownRights.value[room] && (r?.announcement ? words.announcementOnly : alone ? `${words.alone[alone]}. ${words.noReader}` : words.cannotPost)}
+          {!import.meta.env.WIDGET && can(room, "reply") && ` ${words.mayReply}`}
           {!import.meta.env.WIDGET && r?.announcement && writesOnlyToStaff() && (
             <button type="button" onClick={() => messageSomeone(chat)}>{words.messageStaff}</button>
           )}
