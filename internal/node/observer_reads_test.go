@@ -209,6 +209,7 @@ func (h *history) observe() {
 		h.readRoutes(u)
 		h.readTools(u)
 	}
+	h.readRoute(h.limited, "getLinkPreview") // in every round, because a round may remove its preview
 	h.askForStranger(h.readers[0])
 	if h.readers[0].guest { // every other round
 		h.readRoutes(h.admin)
