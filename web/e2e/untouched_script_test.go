@@ -20,7 +20,7 @@ var unplayed = map[string]string{
 		addOwnInvite revokeOwnInvite adminImportUsers
 		createInvite adminAddInvite adminRevokeInvite adminAddUser adminChangeSelfService adminSetWelcome adminSubscribeToProblems adminHoldRoom adminReleaseRoom
 		adminHoldUser adminReleaseUser
-		adminRevokeIncomingWebhook createOutgoingWebhook changeOutgoingWebhook removeOutgoingWebhook discardFailedWebhookEvents
+		adminSetIncomingWebhookRooms adminRevokeIncomingWebhook createOutgoingWebhook changeOutgoingWebhook removeOutgoingWebhook discardFailedWebhookEvents
 		resendFailedWebhookEvents rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook setCommands
 		unbanFromRoom adminUnbanFromRoom adminEnableRetention`,
 	"it concerns newcomers, and the script has none": `adminTrustNewcomers adminPurgeNewcomers adminPauseNewcomers adminResumeNewcomers
@@ -37,7 +37,7 @@ var unplayed = map[string]string{
 
 // script puts subjects on bob's screen, and returns what happens to them. Stories may be played in any order.
 func (s *scene) script() []story {
-	return slices.Concat(s.peopleStories(), s.messageStories(), s.cardStories(), s.roomStories(), s.serverStories(), s.ownStories())
+	return slices.Concat(s.peopleStories(), s.messageStories(), s.cardStories(), s.askStories(), s.roomStories(), s.serverStories(), s.ownStories())
 }
 
 func (s *scene) peopleStories() []story {
@@ -122,6 +122,23 @@ func (s *scene) cardStories() []story {
 			story{ada.does("postMessage", forward(say(ada, source, "the news")), room)})
 	}
 	return stories
+}
+
+func (s *scene) askStories() []story {
+	ada, bob, room := s.ada, s.bob, s.room
+	ask := func(text string) string {
+		return s.post(ada, jsonBody{"body": text, "data": jsonBody{"klatch": jsonBody{"ask": jsonBody{}}}})
+	}
+	reminded, edited := ask("@bob the rota"), ask("@bob the policy")
+	question := jsonBody{"text": "Deploy?", "kind": "approve", "people": []string{"bob"}}
+	scripted := s.play(ada.does("adminAsk", question, room))
+	agree := jsonBody{"options": []int{0}}
+	return []story{
+		{ada.does("adminAsk", question, room)},
+		{ada.does("remindOfAsk", nil, room, reminded), bob.does("voteInPoll", agree, room, reminded)},
+		{ada.does("adminRemindOfAsk", nil, scripted), ada.does("adminClosePoll", nil, scripted)},
+		{bob.does("voteInPoll", agree, room, edited), ada.does("editMessage", jsonBody{"body": "@bob another policy"}, room, edited)},
+	}
 }
 
 func (s *scene) roomStories() []story {
