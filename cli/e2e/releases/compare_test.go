@@ -117,6 +117,9 @@ func (c comparison) lists(path string, want, got []any) (found []string) {
 	if path == ".rights" { // releases add rights, as they add fields
 		got = slices.DeleteFunc(got, func(right any) bool { return !slices.Contains(want, right) && isLaterRight(right) })
 	}
+	if !slices.ContainsFunc(want, isLaterPermission) {
+		got = slices.DeleteFunc(got, isLaterPermission)
+	}
 	if len(got) != len(want) {
 		return []string{fmt.Sprintf("%s is %d long, was %d:\nnow %v\nwas %v", path, len(got), len(want), got, want)}
 	}
@@ -130,6 +133,9 @@ func (c comparison) lists(path string, want, got []any) (found []string) {
 func isLaterRight(right any) bool {
 	return slices.Contains([]any{"invite", "moderate", "make_private", "archive_room", "mention_everyone"}, right)
 }
+
+// isLaterPermission reports whether an item is a row of the permissions that v0.8.0 lacks.
+func isLaterPermission(item any) bool { return field(item, "permission") == "send_urgent" }
 
 // lasting returns a list without the items that depend on when it is read: those that are newer
 // than the data, such as the readers' sessions, and those that have expired or become due.
