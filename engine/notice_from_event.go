@@ -407,10 +407,14 @@ func (e *Engine) pastRead(ev *Event) ([]delivery, error) {
 	return []delivery{markerDelivery(n, IsPersonal(r), r.Members > PresenceLimit)}, nil
 }
 
-// silentRecord reports whether a type of record is the server's, and past makes no notice of it. A group can
-// write thousands, which every session that resumes would read.
+// silentRecord reports whether a type of record is the server's or a message's, and past makes no notice of it.
+// A group can write thousands and an ask many large ones, which every session that resumes would read.
 func (e *Engine) silentRecord(typ string) bool {
-	return strings.HasPrefix(typ, "server.") && typ != RecordSetting && typ != RecordSelfService && typ != RecordEmoji && e.recordNotice(typ).make == nil
+	switch typ {
+	case RecordSetting, RecordSelfService, RecordEmoji, RecordMessageData:
+		return false
+	}
+	return (strings.HasPrefix(typ, "server.") || strings.HasPrefix(typ, "message.")) && e.recordNotice(typ).make == nil
 }
 
 // pastMember returns the notice that a user joined, left or changed role. Above

@@ -129,12 +129,12 @@ func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
 func TestReplaySkipsRecordsWithoutNotice(t *testing.T) {
 	e := new(Engine)
 	e.AddNotice(RecordType[bool]{Name: "server.group"}.Notice(nil))
-	types := []string{"server.group-seat", "server.group", RecordSetting, RecordEmoji, RecordMessageData}
+	types := []string{"server.group-seat", "message.ask-people", "server.group", RecordSetting, RecordEmoji, RecordMessageData}
 	filter := replayFilter{me: 1, silent: e.silentRecord}
 	classes := filter.classes(types)
 	for i, typ := range types {
-		if tag := uint8(tagRecords + i); filter.skips(eventLabel{tag: tag}, classes[tag], false) != (i == 0) {
-			t.Errorf("%s should be skipped: %v", typ, i == 0)
+		if tag := uint8(tagRecords + i); filter.skips(eventLabel{tag: tag}, classes[tag], false) != (i < 2) {
+			t.Errorf("%s should be skipped: %v", typ, i < 2)
 		}
 	}
 }
